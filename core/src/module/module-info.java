@@ -21,6 +21,7 @@ module org.scoutfs.core {
     exports org.scoutfs.host;
     exports org.scoutfs.image;
     exports org.scoutfs.item;
+    exports org.scoutfs.ledger;
     exports org.scoutfs.libc;
     exports org.scoutfs.lock;
     exports org.scoutfs.mount;

@@ -15,7 +15,7 @@
  *   4  quorum net check    election; framed connections; invariants of a volume at rest
  *   3  alloc srch          free space; srch files
  *   2  btree               trees on blocks
- *   1  block               block cache
+ *   1  block ledger        block cache; notes for the next daemon of a mount
  *   0  device host format  devices; the surrounding machine; structures and bytes
  *      libc error counter  functions of the C library; the vocabulary of all floors
  * </pre>

@@ -47,6 +47,7 @@ class FloorsTest {
             Map.entry("alloc", 3),
             Map.entry("btree", 2),
             Map.entry("block", 1),
+            Map.entry("ledger", 1),
             Map.entry("device", 0),
             Map.entry("host", 0),
             Map.entry("libc", 0),

@@ -31,6 +31,7 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ClientNetwork;
 import org.scoutfs.net.ConnectionStatus;
+import org.scoutfs.net.Conversation;
 import org.scoutfs.net.MountedClientLookup;
 import org.scoutfs.net.Request;
 import org.scoutfs.net.Response;
@@ -124,6 +125,39 @@ public final class ServerClient
     /** What this mount tells others that ask what it does; nothing before. */
     public void setActivity(Supplier<String> text) {
         activity.setSource(text);
+    }
+
+    /** Keeps notes for a successor, and goes on where those of a predecessor end. Before {@link #start}. */
+    public void resume(Conversation conversation) {
+        network.resume(conversation);
+    }
+
+    /**
+     * Returns when the server has finished all that the predecessor had asked for, and has its merge and its compaction
+     * back. A server of the kernel module would wait for these as long as the mount lives.
+     */
+    public void finishInherited(Conversation conversation) throws FsException {
+        network.awaitInherited();
+        for (Conversation.Note work : conversation.work()) {
+            try {
+                giveBack(work);
+            } catch (FsException e) {
+                // ENOENT: the predecessor has given it back, too.
+                if (e.errno() != Errno.ENOENT) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void giveBack(Conversation.Note work) throws FsException {
+        if (work.command() == Command.GET_LOG_MERGE) {
+            commitLogMerge(LogMergeComplete.failed(
+                    Payloads.read(work.payload(), LogMergeRequest.SIZE, LogMergeRequest::read)));
+        } else {
+            SrchCompact compaction = Payloads.read(work.payload(), SrchCompact.SIZE, SrchCompact::read);
+            srchCommitCompact(compaction.withFlags(compaction.flags() | SrchCompact.FLAG_ERROR));
+        }
     }
 
     /** Begins to connect. Once. Requests may be made before; they wait. */

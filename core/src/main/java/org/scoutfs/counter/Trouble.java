@@ -19,7 +19,10 @@ public enum Trouble {
     /** Something that a program wrote did not reach the volume, and the program was not told. */
     LOST_CHANGES,
     /** The mount was forced down: every operation fails until it is mounted again. */
-    FORCED_DOWN;
+    FORCED_DOWN,
+
+    /** A daemon of the mount has died lately, and this one follows it. */
+    RESTARTED;
 
     /** As the runtime directory and the metrics name it. */
     public String word() {

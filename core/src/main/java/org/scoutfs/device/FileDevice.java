@@ -206,6 +206,11 @@ public final class FileDevice implements BlockDevice {
         return isBlockSpecial() ? stat.rdev() : stat.dev();
     }
 
+    /** For another process that is to keep the locks of this open. Good until this is closed. */
+    public int descriptor() {
+        return fd;
+    }
+
     /** Whether both are opens of the same block device or file, under whatever names. */
     public boolean isSameDevice(FileDevice other) {
         return isBlockSpecial() == other.isBlockSpecial()

@@ -45,6 +45,20 @@ public record LogMergeComplete(
     private static final int SEQ = 192;
     private static final int FLAGS = 200;
 
+    /** The answer after which the server forgets all that was done for a request. */
+    public static LogMergeComplete failed(LogMergeRequest request) {
+        return new LogMergeComplete(
+                request.metaAvail(),
+                request.metaFreed(),
+                request.root(),
+                request.start(),
+                request.end(),
+                request.end(),
+                request.rid(),
+                request.seq(),
+                FLAG_ERROR);
+    }
+
     public static LogMergeComplete read(MemorySegment seg, long off) {
         return new LogMergeComplete(
                 AllocListHead.read(seg, off + META_AVAIL),

@@ -31,9 +31,13 @@ public final class LookupCounts {
 
     /** Adds one lookup. */
     public void increment(long ino) {
+        add(ino, 1);
+    }
+
+    public void add(long ino, long count) {
         InodeLongs counts = stripe(ino);
         synchronized (counts) {
-            counts.put(ino, counts.get(ino) + 1);
+            counts.put(ino, counts.get(ino) + count);
         }
     }
 

@@ -302,6 +302,14 @@ public final class ClusterLock extends LockState {
         notifyAll();
     }
 
+    /** The server has granted {@code mode} to an earlier daemon of this mount. The lock is new. */
+    synchronized void inherit(LockMode mode, long seq) {
+        writeSeq = seq;
+        refreshGeneration = mode.canRead() ? client.nextRefreshGeneration() : 0;
+        setMode(mode);
+        assert LockInvariants.seqsFitMode(this);
+    }
+
     /** Queues an invalidation; true if the caller must start a thread that works the queue off. */
     synchronized boolean enqueue(Invalidation invalidation) {
         assert !invalidation.newMode().canWrite() : "invalidation to " + invalidation.newMode() + " of " + this;

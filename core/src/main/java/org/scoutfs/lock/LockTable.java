@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Key;
+import org.scoutfs.format.wire.LockMode;
 
 /** The lock objects of a {@link LockClient}: one for each range that is granted or wanted. Safe for all threads. */
 final class LockTable {
@@ -69,6 +70,11 @@ final class LockTable {
             }
             locks.remove(range.start(), lock);
         }
+    }
+
+    /** Enters a lock that an earlier daemon of this mount was granted. */
+    void inherit(LockRange range, LockMode mode, long writeSeq) {
+        obtain(range).inherit(mode, writeSeq);
     }
 
     /** Forgets a lock that grants nothing and that nobody wants. */

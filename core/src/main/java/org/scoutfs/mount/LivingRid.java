@@ -1,8 +1,12 @@
 package org.scoutfs.mount;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.device.BlockDevice;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostRandom;
+import org.scoutfs.ledger.Ledger;
 
 /**
  * The random id of a mount, and what it tells about the mount: whether it is one that shows that it lives.
@@ -25,6 +29,25 @@ final class LivingRid {
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     private LivingRid() {}
+
+    /**
+     * The id of a mount that begins, which is noted in its ledger; of a successor the one that is noted there.
+     *
+     * @throws FsException EINVAL if the predecessor had another volume
+     */
+    static long of(HostRandom random, VolumeDevices devices, @Nullable Ledger ledger) throws FsException {
+        if (ledger == null) {
+            return choose(random, devices.meta());
+        }
+        long fsid = devices.superBlock().fsid();
+        if (!ledger.isInherited()) {
+            ledger.set(Ledger.Word.FSID, fsid);
+            ledger.set(Ledger.Word.RID, choose(random, devices.meta()));
+        } else if (ledger.get(Ledger.Word.FSID) != fsid) {
+            throw new FsException(Errno.EINVAL, "'" + devices.meta().name() + "' has another volume by now");
+        }
+        return ledger.get(Ledger.Word.RID);
+    }
 
     /** A new id, declared alive if the device can do that; only then it says so. */
     static long choose(HostRandom random, BlockDevice meta) {

@@ -106,7 +106,8 @@ final class Membership implements AutoCloseable {
                     () -> mount.options().get(MountOption.QUORUM_HEARTBEAT_TIMEOUT_MS),
                     server,
                     mount.counters(),
-                    guard("messages of elections", "quorum_refused_host"));
+                    guard("messages of elections", "quorum_refused_host"),
+                    mount.isSuccessor());
         }
     }
 

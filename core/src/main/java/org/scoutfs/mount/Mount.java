@@ -21,6 +21,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostTimer;
 import org.scoutfs.host.MountIdent;
 import org.scoutfs.host.Networks;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ConnectionStatus;
 import org.scoutfs.quorum.LeaderFinder;
@@ -55,6 +56,7 @@ public final class Mount implements AutoCloseable {
     private boolean closed;
     private volatile boolean forced;
     private volatile Runnable whenForced = () -> {};
+    private volatile Consumer<Throwable> whenFailed = failure -> {};
 
     /**
      * Opens a volume on two block devices or regular files.
@@ -97,8 +99,28 @@ public final class Mount implements AutoCloseable {
             Predicate<InetAddr> isLocalAddress,
             Consumer<Mount> made)
             throws FsException {
+        return open(host, meta, data, options, fenceView, isLocalAddress, made, null);
+    }
+
+    /**
+     * As the other, for a mount that may outlive its process (spec/fuse/restarts.md).
+     *
+     * @param ledger gets notes for a successor; null for none. If it is inherited, this mount goes on as its
+     *     predecessor, whose process has to have ended when {@code made} returns. The owner of caches is set and the
+     *     lookups are inherited by then, and the predecessor's open of the metadata device stays open
+     */
+    public static Mount open(
+            Host host,
+            Path meta,
+            Path data,
+            MountOptions options,
+            FenceRequests.View fenceView,
+            Predicate<InetAddr> isLocalAddress,
+            Consumer<Mount> made,
+            @Nullable Ledger ledger)
+            throws FsException {
         VolumeDevices devices = VolumeDevices.open(meta, data, options.readOnly());
-        return start(host, devices, options, fenceView, isLocalAddress, made);
+        return start(host, devices, options, fenceView, isLocalAddress, made, ledger);
     }
 
     /**
@@ -133,7 +155,7 @@ public final class Mount implements AutoCloseable {
             FenceRequests.View fenceView,
             Predicate<InetAddr> isLocalAddress)
             throws FsException {
-        return open(host, meta, data, options, fenceView, isLocalAddress, mount -> {});
+        return open(host, meta, data, options, fenceView, isLocalAddress, mount -> {}, null);
     }
 
     static Mount open(
@@ -143,9 +165,10 @@ public final class Mount implements AutoCloseable {
             MountOptions options,
             FenceRequests.View fenceView,
             Predicate<InetAddr> isLocalAddress,
-            Consumer<Mount> made)
+            Consumer<Mount> made,
+            @Nullable Ledger ledger)
             throws FsException {
-        return start(host, VolumeDevices.take(meta, data), options, fenceView, isLocalAddress, made);
+        return start(host, VolumeDevices.take(meta, data), options, fenceView, isLocalAddress, made, ledger);
     }
 
     private static Mount start(
@@ -154,9 +177,10 @@ public final class Mount implements AutoCloseable {
             MountOptions options,
             FenceRequests.View fenceView,
             Predicate<InetAddr> isLocalAddress,
-            Consumer<Mount> made)
+            Consumer<Mount> made,
+            @Nullable Ledger ledger)
             throws FsException {
-        Mount mount = make(host, devices, options, fenceView, isLocalAddress);
+        Mount mount = make(host, devices, options, fenceView, isLocalAddress, ledger);
         boolean done = false;
         try {
             MountIdent.call(mount.ident, () -> {
@@ -180,11 +204,13 @@ public final class Mount implements AutoCloseable {
             VolumeDevices devices,
             MountOptions options,
             FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress)
+            Predicate<InetAddr> isLocalAddress,
+            @Nullable Ledger ledger)
             throws FsException {
         boolean done = false;
         try {
-            Mount mount = new Mount(host, devices, options, fenceView, isLocalAddress);
+            long rid = LivingRid.of(host.random(), devices, ledger);
+            Mount mount = new Mount(host, devices, rid, options, fenceView, isLocalAddress, ledger);
             done = true;
             return mount;
         } catch (OutOfMemoryError e) {
@@ -203,15 +229,17 @@ public final class Mount implements AutoCloseable {
     private Mount(
             Host machine,
             VolumeDevices devices,
+            long rid,
             MountOptions options,
             FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress) {
+            Predicate<InetAddr> isLocalAddress,
+            @Nullable Ledger ledger) {
         long fsid = devices.superBlock().fsid();
-        long rid = LivingRid.choose(machine.random(), devices.meta());
-        this.ident = String.format(Locale.ROOT, "f.%06x.r.%06x", fsid >>> 40, rid >>> 40);
+        this.ident = ident(fsid, rid);
         Host host = machine.watchedBy(threadFailures, ident);
         this.openedNanos = host.clock().nanoTime();
-        this.context = new MountContext(host, options, new Counters(), new Triggers(), devices, rid, isLocalAddress);
+        this.context =
+                new MountContext(host, options, new Counters(), new Triggers(), devices, rid, isLocalAddress, ledger);
         this.fences = new FenceRequests(
                 host.clock(),
                 new LocalFencing(
@@ -240,10 +268,11 @@ public final class Mount implements AutoCloseable {
 
     /**
      * Ends a mount that did not come about. A server that knows it is told so, or it has the whole host fenced; but a
-     * worker that waits for an answer would keep the teardown waiting for ever (R37).
+     * worker that waits for an answer would keep the teardown waiting for ever (R37). A successor says nothing: another
+     * one may follow.
      */
     private void giveUp() throws FsException {
-        if (parts.isConnecting() && activity().server() == null) {
+        if (context.isSuccessor() || (parts.isConnecting() && activity().server() == null)) {
             forceUnmount();
         }
         close(GIVE_UP_NANOS);
@@ -285,6 +314,11 @@ public final class Mount implements AutoCloseable {
     /** {@code f.FFFFFF.r.RRRRRR}: how log lines and the runtime directory name this mount. */
     public String ident() {
         return ident;
+    }
+
+    /** The same of any mount. */
+    public static String ident(long fsid, long rid) {
+        return String.format(Locale.ROOT, "f.%06x.r.%06x", fsid >>> 40, rid >>> 40);
     }
 
     /** 1 or 2. */
@@ -446,6 +480,7 @@ public final class Mount implements AutoCloseable {
 
     /** A thread of this mount ended with an exception: without it the mount would only seem to work. */
     private void threadFailed(Thread thread, Throwable failure) {
+        whenFailed.accept(failure);
         forceUnmount("its thread " + thread.getName() + " failed: " + Reason.of(failure));
         LOG.log(
                 System.Logger.Level.ERROR,
@@ -464,6 +499,11 @@ public final class Mount implements AutoCloseable {
         if (forced) {
             action.run();
         }
+    }
+
+    /** What is done first after an unexpected failure, before the mount is forced down. It may end the process. */
+    public void whenFailed(Consumer<Throwable> action) {
+        whenFailed = action;
     }
 
     /** Whether {@link #forceUnmount} was called or the cluster has given this mount up. */

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -20,8 +22,8 @@ import org.scoutfs.host.Networks;
  * <p>Names and ranges are the reference's; besides them this implementation knows {@code meta_cache},
  * {@code item_cache} and {@code data_cache} (bytes of memory) {@code cache} (what the kernel may cache: none,
  * attributes, leased or full) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
- * (whose hosts may take part), {@code exclusive} (no other mount of the volume) and {@code only_root} (no other user of
- * the mount).
+ * (whose hosts may take part), {@code exclusive} (no other mount of the volume) {@code only_root} (no other user of the
+ * mount), {@code norestart} and {@code close_errors} (what follows the death of a FUSE daemon).
  */
 public final class MountOptions {
     private static final Map<String, MountOption> BY_NAME = byName();
@@ -35,6 +37,8 @@ public final class MountOptions {
     private boolean readOnly;
     private boolean exclusive;
     private boolean onlyRoot;
+    private boolean restarts = true;
+    private boolean closeErrors;
     private String kernelCache = "full";
     private String transport = "auto";
     private volatile Networks networks = Networks.ALL;
@@ -99,6 +103,8 @@ public final class MountOptions {
             case "rw" -> readOnly = false;
             case "exclusive" -> exclusive = isPlain(word, name);
             case "only_root" -> onlyRoot = isPlain(word, name);
+            case "norestart" -> restarts = !isPlain(word, name);
+            case "close_errors" -> closeErrors = isPlain(word, name);
             case "cache" -> {
                 String choice = value.toLowerCase(Locale.ROOT);
                 if (!Set.of("none", "attributes", "leased", "full").contains(choice)) {
@@ -183,6 +189,35 @@ public final class MountOptions {
         return onlyRoot;
     }
 
+    /** Whether a FUSE mount gets a new daemon when its daemon dies. */
+    public boolean restarts() {
+        return restarts;
+    }
+
+    /** Whether close(2) tells of changes that were lost with a daemon. */
+    public boolean closeErrors() {
+        return closeErrors;
+    }
+
+    /** The options that may change while mounted, as they are now: an option string. */
+    public String changeable() {
+        return Stream.concat(
+                        Stream.of(MountOption.values())
+                                .filter(MountOption::writable)
+                                .map(option -> option.optionName() + "=" + get(option)),
+                        Stream.of("networks=" + networks))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Takes the values of {@link #changeable} of any release; unknown options are left out. */
+    public void change(String text) throws FsException {
+        for (String word : text.split(",", -1)) {
+            if (knows(word)) {
+                parseWord(word, new HashSet<>());
+            }
+        }
+    }
+
     /** auto, device or io_uring: how the requests of a FUSE mount come from the kernel. */
     public String transport() {
         return transport;
@@ -219,6 +254,8 @@ public final class MountOptions {
                                 "rw",
                                 "exclusive",
                                 "only_root",
+                                "norestart",
+                                "close_errors",
                                 "cache",
                                 "transport",
                                 "networks")
@@ -248,6 +285,8 @@ public final class MountOptions {
             case "ro", "rw" -> readOnly == other.readOnly;
             case "exclusive" -> exclusive;
             case "only_root" -> onlyRoot;
+            case "norestart" -> !restarts;
+            case "close_errors" -> closeErrors;
             case "cache" -> kernelCache.equals(other.kernelCache);
             case "networks" -> networks.equals(other.networks);
             default -> transport.equals(other.transport);

@@ -13,10 +13,13 @@ import org.scoutfs.format.Key;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.host.Host;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.lock.LockClient;
+import org.scoutfs.lock.LockNotes;
 import org.scoutfs.lock.LockRange;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ConnectionStatus;
+import org.scoutfs.net.Conversation;
 import org.scoutfs.net.ServerLocator;
 import org.scoutfs.server.FenceRequests;
 import org.scoutfs.server.Server;
@@ -45,6 +48,7 @@ final class MountParts {
 
     private final MountContext mount;
     private final TakeoverWatch takeover;
+    private final @Nullable Conversation conversation;
     private volatile boolean connecting;
 
     /** Something that a server does. */
@@ -58,6 +62,8 @@ final class MountParts {
         this.mount = mount;
         Host host = mount.host();
         Counters counters = mount.counters();
+        Ledger ledger = mount.ledger();
+        this.conversation = ledger == null ? null : new Conversation(ledger);
         this.storage = new Storage(mount);
         boolean done = false;
         try {
@@ -114,7 +120,11 @@ final class MountParts {
         locks.setLastHolder(this::lastHolder);
         transactions.setParticipants(files.items, files.data.dirtyData());
         transactions.setHopeless(this::whyNoCommits);
-        client.setLocks(locks.messages());
+        Ledger ledger = mount.ledger();
+        if (conversation != null) {
+            client.resume(conversation);
+        }
+        client.setLocks(ledger == null ? locks.messages() : new LockNotes(locks, ledger));
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setSyncLogTrees(transactions::requestCommit);
     }
@@ -132,15 +142,35 @@ final class MountParts {
      */
     void begin() throws FsException {
         membership.start();
+        if (conversation != null && mount.isSuccessor()) {
+            rejoin(conversation);
+        } else {
+            join();
+        }
+        startTransactions();
+        files.fileSystem.start();
+        mergeWorker.start();
+    }
+
+    private void join() throws FsException {
         awaitSole();
         connecting = true;
         client.start();
         srchWorker.start();
         awaitServer();
         files.fileSystem.readRoot();
-        startTransactions();
-        files.fileSystem.start();
-        mergeWorker.start();
+    }
+
+    /**
+     * The server knows the mount already. No cluster lock is taken here: an inherited one may be on its way to another
+     * mount, which waits until the caches above are served again.
+     */
+    private void rejoin(Conversation inherited) throws FsException {
+        connecting = true;
+        client.start();
+        client.finishInherited(inherited);
+        awaitSole();
+        srchWorker.start();
     }
 
     /** One that only reads gets a transaction, too, as from every release; it needs none. */

@@ -80,6 +80,10 @@ public final class Association {
     @GuardedBy("lock")
     private boolean knowsActivity;
 
+    /** Null if this end has no successor. */
+    @GuardedBy("lock")
+    private @Nullable Conversation notes;
+
     private Association(long rid, boolean ofServer, long term, long firstSeq, Handlers handlers, NetCounters counters) {
         this.rid = rid;
         this.ofServer = ofServer;
@@ -98,6 +102,26 @@ public final class Association {
     static Association ofServer(
             long rid, long term, Map<Command, RequestHandler> handlers, HostThreads threads, NetCounters counters) {
         return new Association(rid, true, term, 2, new Handlers(handlers, false, threads), counters);
+    }
+
+    /**
+     * A client keeps notes from now on, and goes on where those of its predecessor end. Before the first message.
+     *
+     * @param answered is told of the answer to each request of the predecessor
+     */
+    void resume(Conversation conversation, ResponseHandler answered) {
+        Outgoing.Completion completion = new Outgoing.Completion.Handled(answered);
+        List<Outgoing> unanswered = conversation.unanswered().stream()
+                .map(note -> new Outgoing(note.seq(), note.id(), note.command(), false, 0, note.payload(), completion))
+                .toList();
+        lock.lock();
+        try {
+            notes = conversation;
+            term = conversation.term();
+            queue.resume(conversation.firstNumber(), unanswered);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The client's, on both ends. */
@@ -200,6 +224,9 @@ public final class Association {
             if (command == Command.ACTIVITY && !knowsActivity) {
                 throw new FsException(Errno.EOPNOTSUPP, "the other end does not know " + command);
             }
+            if (notes != null) {
+                notes.asks(queue.nextSeq(), queue.nextId(), command, payload);
+            }
             long id = queue.addRequest(command, payload, completion);
             sendable.signal();
             return id;
@@ -266,13 +293,16 @@ public final class Association {
         List<Outgoing> dropped;
         lock.lock();
         try {
+            knowsActivity = withActivity;
             if (serverTerm == term) {
                 return false;
+            }
+            if (notes != null) {
+                notes.greeted(serverTerm);
             }
             term = serverTerm;
             recvSeq = 0;
             queue.dropResponses();
-            knowsActivity = withActivity;
             dropped = queue.takeRequests(Command.ACTIVITY);
         } finally {
             lock.unlock();
@@ -429,6 +459,9 @@ public final class Association {
                 if (finished == null) {
                     counters.droppedResponse.increment();
                     return;
+                }
+                if (notes != null) {
+                    notes.answered(finished.seq, finished.id, command, frame.payload());
                 }
             }
         } finally {

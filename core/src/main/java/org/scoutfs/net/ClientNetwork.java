@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -43,6 +44,9 @@ public final class ClientNetwork implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
+
+    /** Counts the requests of a predecessor that have no answer yet. */
+    private volatile CountDownLatch inherited = new CountDownLatch(0);
 
     private enum State {
         NEW,
@@ -104,6 +108,17 @@ public final class ClientNetwork implements AutoCloseable {
                 events,
                 association,
                 netCounters);
+    }
+
+    /** Keeps notes for a successor, and goes on where those of a predecessor end. Before {@link #start}. */
+    public void resume(Conversation conversation) {
+        inherited = new CountDownLatch(conversation.unanswered().size());
+        association.resume(conversation, response -> inherited.countDown());
+    }
+
+    /** Returns when the requests of the predecessor are answered, or the mount is forced down. */
+    public void awaitInherited() {
+        Uninterruptibly.await(inherited::await);
     }
 
     /** Begins to connect. Once. Requests may be made before; they wait. */

@@ -55,6 +55,16 @@ final class SendQueue {
         return nextId;
     }
 
+    /** Goes on behind the numbers of an earlier daemon, whose unanswered requests come first. The queue is empty. */
+    void resume(long firstNumber, List<Outgoing> unanswered) {
+        nextSeq = firstNumber;
+        nextId = firstNumber;
+        for (Outgoing message : unanswered) {
+            requests.put(message.id, message);
+            append(message);
+        }
+    }
+
     /** @return its id */
     long addRequest(Command command, byte[] payload, Outgoing.Completion completion) {
         Outgoing message = new Outgoing(nextSeq++, nextId++, command, false, 0, payload, completion);

@@ -31,7 +31,7 @@ final class Election {
 
     /** What the volume's other slots may be doing when a member begins. */
     enum Others {
-        /** There are none: nobody to wait for. */
+        /** There are none, or they have followed this mount until now: no leader is waited for. */
         NONE,
         FOLLOW,
         /** Its heartbeat is waited for before this member stands for election. */

@@ -118,10 +118,35 @@ public final class QuorumAgent implements AutoCloseable {
             Counters counters,
             Predicate<Endpoint> listensTo)
             throws FsException {
+        return start(host, blocks, config, fsid, slot, rid, heartbeatTimeoutMs, server, counters, listensTo, false);
+    }
+
+    /**
+     * As the other.
+     *
+     * @param successor an earlier daemon has had this rid, and its process has ended
+     * @throws FsException also ESTALE if the cluster has gone on without that daemon
+     */
+    public static QuorumAgent start(
+            Host host,
+            QuorumBlockFile blocks,
+            QuorumConfig config,
+            long fsid,
+            int slot,
+            long rid,
+            LongSupplier heartbeatTimeoutMs,
+            ServerControl server,
+            Counters counters,
+            Predicate<Endpoint> listensTo,
+            boolean successor)
+            throws FsException {
+        boolean led = successor
+                && Predecessor.stop(
+                        blocks, config, slot, rid, new OwnQuorumBlock(blocks, slot, rid, host.clock(), counters));
         QuorumSocket socket = QuorumSocket.bind(host.network(), config, slot, fsid, host.clock(), counters, listensTo);
         QuorumAgent agent =
                 new QuorumAgent(host, blocks, config, slot, rid, heartbeatTimeoutMs, server, counters, socket);
-        agent.thread = host.threads().platform("scoutfs-quorum-" + slot, agent::run);
+        agent.thread = host.threads().platform("scoutfs-quorum-" + slot, () -> agent.run(led));
         return agent;
     }
 
@@ -156,10 +181,11 @@ public final class QuorumAgent implements AutoCloseable {
         }
     }
 
-    private void run() {
+    /** @param led the predecessor led: this member stands for election at once */
+    private void run(boolean led) {
         Election election = null;
         try (socket) {
-            election = begin();
+            election = begin(led);
             while (!forced && !election.hasLeft()) {
                 if (leaving) {
                     election.leave();
@@ -178,7 +204,7 @@ public final class QuorumAgent implements AutoCloseable {
     }
 
     /** Reads where the volume stands, records BEGIN, and makes a follower. */
-    private Election begin() throws FsException {
+    private Election begin(boolean led) throws FsException {
         long term = 0;
         Election.Others others = Election.Others.NONE;
         for (int nr = 0; nr < QuorumConfig.SLOTS; nr++) {
@@ -210,7 +236,7 @@ public final class QuorumAgent implements AutoCloseable {
                 slot,
                 QuorumSlots.votesNeeded(config),
                 term,
-                others,
+                led ? Election.Others.NONE : others,
                 clock::nanoTime,
                 host.random(),
                 () -> TimeUnit.MILLISECONDS.toNanos(heartbeatTimeoutMs.getAsLong()),

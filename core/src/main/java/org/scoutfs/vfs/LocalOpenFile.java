@@ -31,15 +31,16 @@ final class LocalOpenFile implements OpenFile {
 
     /**
      * @param inode pinned for this file
-     * @param attributes of the inode now
+     * @param type bits of its mode
      * @param killSuidgid each write through this file clears the set-id bits
      * @param behindCaches its user is not the owner of caches above, who so does not know what is written through it
      */
-    private LocalOpenFile(Inode inode, int flags, Attributes attributes, boolean killSuidgid, boolean behindCaches) {
+    private LocalOpenFile(
+            Inode inode, int flags, int type, boolean offline, boolean killSuidgid, boolean behindCaches) {
         this.inode = inode;
         this.flags = flags;
-        this.type = attributes.mode() & Modes.S_IFMT;
-        this.hadOfflineContents = attributes.offlineBlocks() != 0;
+        this.type = type;
+        this.hadOfflineContents = offline;
         this.killSuidgid = killSuidgid;
         this.keepsAccessTime = (flags & Modes.O_NOATIME) != 0;
         this.behindCaches = behindCaches;
@@ -49,7 +50,13 @@ final class LocalOpenFile implements OpenFile {
     static LocalOpenFile of(Credentials who, Inode inode, int flags, Attributes attributes) {
         boolean behindCaches = !who.comesThroughCaches();
         boolean kills = behindCaches && Modes.isWritable(flags) && !who.capable(Capability.FSETID);
-        return new LocalOpenFile(inode, flags, attributes, kills, behindCaches);
+        return new LocalOpenFile(
+                inode, flags, attributes.mode() & Modes.S_IFMT, attributes.offlineBlocks() != 0, kills, behindCaches);
+    }
+
+    /** As {@link Vfs#inheritOpenFile}; the pin of the inode becomes that of the file. */
+    static LocalOpenFile inherited(Inode inode, int flags, boolean directory) {
+        return new LocalOpenFile(inode, flags, directory ? Modes.S_IFDIR : Modes.S_IFREG, false, false, false);
     }
 
     static LocalOpenFile of(OpenFile file) {

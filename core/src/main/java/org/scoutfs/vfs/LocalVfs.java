@@ -103,6 +103,21 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
+    public long openTransaction() {
+        return fs.context().transactions().transSeq();
+    }
+
+    @Override
+    public void inheritLookups(long ino, long count) {
+        fs.context().inodes().lookups().add(ino, count);
+    }
+
+    @Override
+    public OpenFile inheritOpenFile(long ino, int flags, boolean directory) {
+        return LocalOpenFile.inherited(fs.context().inodes().pin(ino), flags, directory);
+    }
+
+    @Override
     public void together(Together operations) throws FsException {
         notices.together(operations);
     }

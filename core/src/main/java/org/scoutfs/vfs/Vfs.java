@@ -339,6 +339,24 @@ public interface Vfs {
         return false;
     }
 
+    /** Seq of the open transaction. A change that has returned is in this one or in an earlier one. */
+    default long openTransaction() {
+        return 0;
+    }
+
+    /** Counts lookups that an earlier daemon of this mount has given. Takes no lock. */
+    default void inheritLookups(long ino, long count) {
+        throw new UnsupportedOperationException("this file system has no earlier daemon");
+    }
+
+    /**
+     * A regular file or directory that was open under an earlier daemon of this mount, for the owner of caches. Takes
+     * no lock; if a crash has undone its making, operations fail with ENOENT.
+     */
+    default OpenFile inheritOpenFile(long ino, int flags, boolean directory) {
+        throw new UnsupportedOperationException("this file system has no earlier daemon");
+    }
+
     /** Operations that belong together. */
     @FunctionalInterface
     interface Together {

@@ -36,6 +36,8 @@ import org.scoutfs.host.DriftingClock;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Simulation;
 import org.scoutfs.host.TestHost;
+import org.scoutfs.ledger.HeapMemory;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.quorum.QuorumStatus;
 import org.scoutfs.server.FenceRequest;
 import org.scoutfs.server.FenceRequests;
@@ -65,7 +67,7 @@ public final class Cluster implements AutoCloseable {
     public final SharedDisk meta;
     final SharedDisk data;
     /** All fence requests that any leader made. */
-    final List<String> fenced = Collections.synchronizedList(new ArrayList<>());
+    public final List<String> fenced = Collections.synchronizedList(new ArrayList<>());
 
     /** Whether the fence agent takes devices away, or only says that it did. */
     boolean agentCuts = true;
@@ -75,6 +77,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Whether all mounts take each other for mounts of their own machine. */
     boolean oneMachine;
+
+    /** Whether mounts keep a ledger, so that one daemon can follow another. */
+    public boolean lasting;
 
     private final List<Node> nodes = new ArrayList<>();
     private final int slots;
@@ -133,6 +138,12 @@ public final class Cluster implements AutoCloseable {
         private volatile @Nullable Mount begun;
         private boolean paused;
 
+        /** Of the present daemon; null if mounts end with their daemon. */
+        private @Nullable HeapMemory ledger;
+
+        /** The ledger as a dead daemon has left it; null if there is none, or the machine has died. */
+        private volatile @Nullable HeapMemory left;
+
         Node(int slot, int address, String moreOptions) {
             this.name = slot < 0 ? "client" + address : "member" + slot;
             this.address = address;
@@ -143,6 +154,20 @@ public final class Cluster implements AutoCloseable {
 
         /** Mounts; runs in the simulation. */
         public void mount() throws FsException {
+            ledger = lasting ? new HeapMemory() : null;
+            open(ledger == null ? null : Ledger.create(ledger));
+        }
+
+        /** Another daemon goes on where the dead one, which is swept up, has ended; runs in the simulation. */
+        public void succeed() throws FsException {
+            ledger = Objects.requireNonNull(left);
+            left = null;
+            Ledger inherited = Ledger.of(ledger);
+            inherited.succeed();
+            open(inherited);
+        }
+
+        private void open(@Nullable Ledger notes) throws FsException {
             SharedDisk.Opened openedMeta = meta.open();
             SharedDisk.Opened openedData = data.open();
             metaDevice = openedMeta;
@@ -157,7 +182,8 @@ public final class Cluster implements AutoCloseable {
                     MountOptions.parse(options),
                     new Agent(),
                     address -> oneMachine,
-                    made -> begun = made);
+                    made -> begun = made,
+                    notes);
         }
 
         /** The mount, also while it waits to join. */
@@ -206,8 +232,13 @@ public final class Cluster implements AutoCloseable {
          * swept up. From the test's thread.
          */
         public void crash() throws Exception {
-            Mount dying = get();
             die();
+            sweepUp();
+        }
+
+        /** Ends what is left of a dead process. From the test's thread. */
+        public void sweepUp() throws Exception {
+            Mount dying = get();
             simulation.run(() -> {
                 dying.forceUnmount();
                 dying.close();
@@ -217,9 +248,37 @@ public final class Cluster implements AutoCloseable {
 
         /** As {@link #crash}, which is still to be called. */
         public void die() {
+            left = null;
             cut();
             simulation.net().crash(address);
             wake();
+        }
+
+        /** Only the process dies, as in {@link #die}, and leaves its ledger. */
+        public void killDaemon() {
+            if (!isCut()) {
+                HeapMemory asItIs = Objects.requireNonNull(ledger).copy();
+                die();
+                left = asItIs;
+            }
+        }
+
+        /** {@link #killDaemon} right after so many more writes of metadata. */
+        public void killDaemonAfterWrites(long writes) {
+            Objects.requireNonNull(metaDevice).afterWrites(writes, this::killDaemon);
+        }
+
+        /** Whether a daemon is dead, and {@link #succeed} may be called. */
+        public boolean hasLeftLedger() {
+            return left != null;
+        }
+
+        /** Ends the waits of a daemon that has died before it had mounted. */
+        public void abandon() {
+            Mount dead = begun;
+            if (dead != null) {
+                dead.forceUnmount();
+            }
         }
 
         /** Nothing runs on this machine until {@link #wake}, and nobody is told. From the test's thread. */
@@ -323,7 +382,9 @@ public final class Cluster implements AutoCloseable {
             fenced.add(request.reason().text() + " " + Long.toHexString(request.rid()) + " "
                     + request.addr().dotted());
             for (Node node : nodes) {
-                if (agentCuts && node.mount != null && node.mount.rid() == request.rid()) {
+                Mount present = lasting ? node.begun : node.mount;
+                if (agentCuts && present != null && present.rid() == request.rid()) {
+                    node.left = null;
                     node.cut();
                 }
             }

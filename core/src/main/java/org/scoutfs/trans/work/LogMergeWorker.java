@@ -104,16 +104,7 @@ public final class LogMergeWorker extends ServerWorker {
                     "log merge of " + request.start() + ".." + request.end() + " failed and will be repeated: "
                             + Reason.of(e),
                     e instanceof RuntimeException ? e : null);
-            return new LogMergeComplete(
-                    request.metaAvail(),
-                    request.metaFreed(),
-                    request.root(),
-                    request.start(),
-                    request.end(),
-                    request.end(),
-                    request.rid(),
-                    request.seq(),
-                    LogMergeComplete.FLAG_ERROR);
+            return LogMergeComplete.failed(request);
         } finally {
             blocks.forgetAll(writer);
         }

@@ -1,6 +1,8 @@
 package org.scoutfs.sim;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Something that happens to the cluster.
@@ -49,7 +51,22 @@ record Fault(int number, long atMillis, Kind kind, int node, int other, int amou
         /** A mount ends and comes back in the next round. */
         UNMOUNT,
         /** Merges, compactions and commits are due at once. */
-        MAINTENANCE
+        MAINTENANCE,
+        /** A daemon is killed, and another one takes its mount over. */
+        KILL,
+        /** The same right after a write of metadata. */
+        KILL_AT_WRITE,
+        /** A daemon commits and ends, and another one takes its mount over: nothing may be lost. */
+        HAND_OVER;
+
+        /** Only for mounts that keep a ledger. */
+        static final List<Kind> RESTARTS = List.of(KILL, KILL_AT_WRITE, HAND_OVER);
+
+        static final List<Kind> OTHERS =
+                Stream.of(values()).filter(kind -> !RESTARTS.contains(kind)).toList();
+
+        /** Neither these nor restarts are a reason to fence a mount. */
+        static final List<Kind> HARMLESS = List.of(RESET, MAINTENANCE);
     }
 
     @Override

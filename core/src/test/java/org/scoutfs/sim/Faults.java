@@ -16,6 +16,10 @@ final class Faults {
     private static final double LOST = 0.3;
     private static final double DOUBLED = 0.2;
 
+    /** These also befall a host that is between two daemons. */
+    private static final Set<Fault.Kind> DEADLY =
+            Set.of(Fault.Kind.KILL, Fault.Kind.KILL_AT_WRITE, Fault.Kind.CRASH, Fault.Kind.POWER);
+
     private final Cluster cluster;
     private final List<Cluster.Node> nodes;
     private final Crowd crowd;
@@ -25,6 +29,8 @@ final class Faults {
     /** Whose devices have failed in this round. */
     private final Set<Cluster.Node> failing = new HashSet<>();
 
+    private final Set<Cluster.Node> handingOver = new HashSet<>();
+    private boolean mayFence;
     private boolean full;
     private boolean crowded;
 
@@ -61,7 +67,8 @@ final class Faults {
         Cluster.Node node = nodes.get(fault.node());
         Cluster.Node other = nodes.get(fault.other());
         SimulatedNetwork net = cluster.simulation.net();
-        if (!node.isMounted() || node.isCut()) {
+        mayFence |= !Fault.Kind.RESTARTS.contains(fault.kind()) && !Fault.Kind.HARMLESS.contains(fault.kind());
+        if ((!node.isMounted() || node.isCut()) && !(cluster.lasting && DEADLY.contains(fault.kind()))) {
             return;
         }
         switch (fault.kind()) {
@@ -101,6 +108,9 @@ final class Faults {
             }
             case UNMOUNT -> leave(node);
             case MAINTENANCE -> maintain();
+            case KILL -> node.killDaemon();
+            case KILL_AT_WRITE -> node.killDaemonAfterWrites(fault.amount());
+            case HAND_OVER -> handingOver.add(node);
         }
     }
 
@@ -128,11 +138,12 @@ final class Faults {
 
     /** Network and disks are as they should be. Who is dead stays so. */
     void end() {
+        handingOver.clear();
         cluster.simulation.net().heal();
         cluster.simulation.net().datagramFaults(0, 0);
         cluster.simulation.net().delays(Cluster.SHORTEST_DELAY_NANOS, Cluster.LONGEST_DELAY_NANOS);
         for (Cluster.Node node : nodes) {
-            if (node.isMounted()) {
+            if (node.isMounted() || cluster.lasting) {
                 node.healDevices();
                 node.clock.drift(1, 0);
                 node.liveOn();
@@ -145,6 +156,22 @@ final class Faults {
     void kill(Cluster.Node node) throws Exception {
         node.crash();
         dead.add(node);
+    }
+
+    /** Its daemon was found to be dead; the ledger stays. */
+    void sweepUpDaemon(Cluster.Node node) throws Exception {
+        node.sweepUp();
+        dead.add(node);
+    }
+
+    /** Whether the daemon is to hand over now; true once. */
+    boolean handsOver(Cluster.Node node) {
+        return handingOver.remove(node);
+    }
+
+    /** Whether anything has happened for which a mount may be fenced. */
+    boolean mayFence() {
+        return mayFence;
     }
 
     /** A mount is to end and to come back after this round. */

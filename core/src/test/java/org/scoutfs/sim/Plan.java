@@ -10,9 +10,10 @@ import java.util.function.IntPredicate;
  * Everything that will be done, by whom and when. Steps name paths and hosts, not what was found before: so each
  * selection of them is a plan as well.
  *
+ * @param restarts mounts outlive their daemons
  * @param rounds steps that belong together, in order
  */
-record Plan(long seed, int mounts, List<List<Step>> rounds) implements Scenario {
+record Plan(long seed, int mounts, boolean restarts, List<List<Step>> rounds) implements Scenario {
     private static final int CHANGES_PER_ROUND = 40;
     private static final int GROUPS_PER_MOUNT = 2;
     private static final int NAMES = 3;
@@ -21,8 +22,22 @@ record Plan(long seed, int mounts, List<List<Step>> rounds) implements Scenario 
     private static final int UNITS = 24;
     private static final long ROUND_MILLIS = 6000;
 
+    /** About as long as the programs of a round run. */
+    private static final long RESTARTS_MILLIS = 2500;
+
+    private static final int RESTART_WRITES = 20;
+
     /** @param changes how many, in all */
     static Plan of(long seed, int mounts, int changes) {
+        return draw(seed, mounts, changes, false, Fault.Kind.OTHERS);
+    }
+
+    /** Daemons are replaced in each round. In odd seeds all other faults happen too, also amid a restart. */
+    static Plan withRestarts(long seed, int mounts, int changes) {
+        return draw(seed, mounts, changes, true, seed % 2 == 0 ? Fault.Kind.HARMLESS : Fault.Kind.OTHERS);
+    }
+
+    private static Plan draw(long seed, int mounts, int changes, boolean restarts, List<Fault.Kind> kinds) {
         Random random = new Random(seed);
         List<List<Step>> rounds = new ArrayList<>();
         int number = 0;
@@ -32,11 +47,18 @@ record Plan(long seed, int mounts, List<List<Step>> rounds) implements Scenario 
                 steps.add(change(number++, random.nextInt(groups(mounts)), random));
             }
             for (int i = random.nextInt(4); i > 0; i--) {
-                steps.add(fault(number++, mounts, random));
+                steps.add(fault(number++, mounts, kinds, random));
+            }
+            for (int i = restarts ? 1 + random.nextInt(3) : 0; i > 0; i--) {
+                Fault first = restart(number++, random.nextLong(RESTARTS_MILLIS), random.nextInt(mounts), random);
+                steps.add(first);
+                if (random.nextBoolean()) {
+                    steps.add(amid(number++, first, kinds.contains(Fault.Kind.POWER), random));
+                }
             }
             rounds.add(List.copyOf(steps));
         }
-        return new Plan(seed, mounts, List.copyOf(rounds));
+        return new Plan(seed, mounts, restarts, List.copyOf(rounds));
     }
 
     static int groups(int mounts) {
@@ -77,9 +99,23 @@ record Plan(long seed, int mounts, List<List<Step>> rounds) implements Scenario 
         return name.startsWith("g") ? Integer.parseInt(name.substring(1, name.indexOf('-'))) : -1;
     }
 
-    private static Fault fault(int number, int mounts, Random random) {
-        Fault.Kind[] kinds = Fault.Kind.values();
-        Fault.Kind kind = kinds[random.nextInt(kinds.length)];
+    private static Fault restart(int number, long atMillis, int node, Random random) {
+        Fault.Kind kind = Fault.Kind.RESTARTS.get(random.nextInt(Fault.Kind.RESTARTS.size()));
+        return new Fault(number, atMillis, kind, node, node, 1 + random.nextInt(RESTART_WRITES));
+    }
+
+    /** What befalls the same host while its daemon is replaced. */
+    private static Fault amid(int number, Fault restart, boolean power, Random random) {
+        long atMillis = restart.atMillis() + random.nextLong(1 + random.nextLong(RESTARTS_MILLIS));
+        if (!power || random.nextBoolean()) {
+            return restart(number, atMillis, restart.node(), random);
+        }
+        Fault.Kind kind = random.nextBoolean() ? Fault.Kind.POWER : Fault.Kind.CRASH;
+        return new Fault(number, atMillis, kind, restart.node(), restart.node(), 1);
+    }
+
+    private static Fault fault(int number, int mounts, List<Fault.Kind> kinds, Random random) {
+        Fault.Kind kind = kinds.get(random.nextInt(kinds.size()));
         int amount = 1
                 + random.nextInt(
                         switch (kind) {
@@ -114,6 +150,7 @@ record Plan(long seed, int mounts, List<List<Step>> rounds) implements Scenario 
         return new Plan(
                 seed,
                 mounts,
+                restarts,
                 rounds.stream()
                         .map(steps -> steps.stream()
                                 .filter(step -> kept.test(step.number()))

@@ -112,6 +112,9 @@ final class Programs {
             if (stopped || isGone(node, mount)) {
                 return;
             }
+            if (faults.handsOver(node) && handOver(node, mount)) {
+                return;
+            }
             Tree tree = trees.get(change.group());
             if (tree == null) {
                 throw new IllegalStateException();
@@ -147,6 +150,20 @@ final class Programs {
             }
             done++;
         }
+    }
+
+    /** @return false if the commit fails, and the daemon goes on */
+    private boolean handOver(Cluster.Node node, Mount mount) {
+        try {
+            mount.vfs().fsync(Vfs.ROOT_INO);
+        } catch (FsException e) {
+            return isGone(node, mount);
+        }
+        if (!isGone(node, mount)) {
+            changesOf(node).synced();
+            node.killDaemon();
+        }
+        return true;
     }
 
     /**

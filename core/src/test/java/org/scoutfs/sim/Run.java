@@ -39,6 +39,7 @@ final class Run implements AutoCloseable {
     private final Watch watch = new Watch();
     private final List<Cluster.Node> nodes = new ArrayList<>();
     private final Programs programs;
+    private final Guardians guardians;
 
     Run(Plan plan, Consumer<String> log) throws Exception {
         this.plan = plan;
@@ -52,6 +53,8 @@ final class Run implements AutoCloseable {
         this.crowd = new Crowd(cluster, plan.mounts());
         this.faults = new Faults(cluster, nodes, crowd);
         this.programs = new Programs(Plan.groups(plan.mounts()), faults, this::tell);
+        this.guardians = new Guardians(faults, plan.seed(), this::tell);
+        cluster.lasting = plan.restarts();
     }
 
     /** Changes that were made. */
@@ -141,6 +144,9 @@ final class Run implements AutoCloseable {
 
     /** Faults are over: everybody gets on, and all mounts show what has to be there. */
     private void end() throws Exception {
+        if (plan.restarts()) {
+            await(Guardians.SUCCEEDING);
+        }
         if (faults.mayBeFull()) {
             await("filling");
             onAny("removal of a large file", node -> FullDisk.empty(node.vfs()));
@@ -290,7 +296,7 @@ final class Run implements AutoCloseable {
         crowd.sweepUp();
         boolean any = false;
         for (Cluster.Node node : nodes) {
-            if (node.isMounted() && node.isCut()) {
+            if (node.isMounted() && node.isCut() && !guardians.isRestarting(node)) {
                 faults.kill(node);
                 tell(node.name + " is dead");
                 any = true;
@@ -328,11 +334,14 @@ final class Run implements AutoCloseable {
     }
 
     /** Lets time pass, and watches. */
-    private void let(long nanos) throws Finding {
+    private void let(long nanos) throws Exception {
         long end = virtualNanos() + nanos;
         do {
             cluster.simulation.advance(Math.max(0, Math.min(STEP_NANOS, end - virtualNanos())));
             watch.look(nodes);
+            if (plan.restarts()) {
+                guard();
+            }
             programs.check();
             if (!cluster.simulation.failures().isEmpty()) {
                 Throwable failure = cluster.simulation.failures().getFirst();
@@ -341,9 +350,19 @@ final class Run implements AutoCloseable {
         } while (virtualNanos() < end);
     }
 
+    private void guard() throws Exception {
+        for (Cluster.Node node : nodes) {
+            guardians.look(node, virtualNanos());
+        }
+        if (!faults.mayFence() && !cluster.fenced.isEmpty()) {
+            throw new Finding("daemons were only replaced, and a mount is fenced: " + cluster.fenced);
+        }
+    }
+
     private void mountMissing() throws Exception {
-        List<Cluster.Node> missing =
-                nodes.stream().filter(node -> !node.isMounted()).toList();
+        List<Cluster.Node> missing = nodes.stream()
+                .filter(node -> !node.isMounted() && !guardians.isRestarting(node))
+                .toList();
         if (!missing.isEmpty()) {
             cluster.together(missing.stream().map(Run::mount).toList(), PATIENCE_SECONDS);
         }

@@ -1,6 +1,8 @@
 package org.scoutfs.sim;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +15,8 @@ public final class Simulator {
     private static final int USAGE = 2;
 
     private static final String HELP = """
-        Usage: scoutfs sim [--seed N] [--seeds COUNT] [--mounts M] [--ops K] [--keep STEPS] [--verbose] [--kernel VERSION]
+        Usage: scoutfs sim [--seed N] [--seeds COUNT] [--mounts M] [--ops K] [--keep STEPS] [--verbose]
+                           [--restarts | --kernel VERSION]
         Tortures a simulated cluster, with the real engine on simulated disks, network and clock, and compares it with a model.
         The same seed does the same again. Needs a source tree; nothing outside of this process is touched.
 
@@ -23,6 +26,7 @@ public final class Simulator {
           --ops K        changes that programs make; default 400
           --keep STEPS   only these steps of the plan, such as 3,17,20-25: what a finding was cut down to
           --verbose      print all that happens
+          --restarts     daemons hand their mounts over or are killed, and others follow them
           --kernel VERSION
                          5.4, 6.1, 6.18 or mixed: programs call a model of that Linux, above the real FUSE module, and no
                          host fails. Defaults are 3 hosts then, and 120 steps of programs
@@ -52,7 +56,11 @@ public final class Simulator {
     }
 
     public static void main(String[] args) throws Exception {
-        System.exit(new Simulator("./scoutfs sim", 4, 400, Plan::of).run(args));
+        List<String> others = new ArrayList<>(List.of(args));
+        Simulator simulator = others.remove("--restarts")
+                ? new Simulator("./scoutfs sim --restarts", 4, 400, Plan::withRestarts)
+                : new Simulator("./scoutfs sim", 4, 400, Plan::of);
+        System.exit(simulator.run(others.toArray(String[]::new)));
     }
 
     /** @return the exit status */

@@ -24,6 +24,17 @@ class SimulatorTest {
         }
     }
 
+    /** One of the two seeds has restarts only, so that no mount may be fenced. */
+    @Test
+    void daemonsFollowOneAnother() throws Exception {
+        long seed = Seeds.next("SimulatorTest");
+        for (int i = 0; i < 2; i++) {
+            assertThat(Outcome.of(Plan.withRestarts(seed + i, MOUNTS, CHANGES)).finding())
+                    .as("./scoutfs sim --restarts --seed %d --mounts %d --ops %d", seed + i, MOUNTS, CHANGES)
+                    .isNull();
+        }
+    }
+
     /** So a finding can be replayed, and cut down. */
     @Test
     void theSameSeedDoesTheSame() throws Exception {

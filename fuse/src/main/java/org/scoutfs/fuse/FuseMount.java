@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
@@ -19,6 +21,7 @@ import org.scoutfs.fuse.notify.RequestBarrier;
 import org.scoutfs.fuse.operation.Callers;
 import org.scoutfs.fuse.operation.Lifecycle;
 import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.fuse.size.GrownFiles;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
@@ -85,6 +88,7 @@ public final class FuseMount implements AutoCloseable {
             Path mountPoint,
             FuseOptions options,
             Negotiated negotiated,
+            @Nullable Lasting lasting,
             Vfs vfs,
             SessionEnd sessionEnd,
             Host machine,
@@ -101,10 +105,7 @@ public final class FuseMount implements AutoCloseable {
 
         MountTable.@Nullable Entry entry = kernel.entry();
         this.connection = entry == null ? 0 : MountTable.connection(entry.number());
-        this.parts = new FuseParts(kernel, vfs, options, negotiated, events, host, counters);
-        if (options.readaheadKiB() > 0) {
-            kernel.setReadahead(options.readaheadKiB());
-        }
+        this.parts = new FuseParts(kernel, vfs, options, negotiated, lasting, events, host, counters);
     }
 
     /** As {@link #mount(Vfs, Path, FuseOptions, SessionEnd, Host, Counters)} with nothing to do at the end. */
@@ -125,11 +126,36 @@ public final class FuseMount implements AutoCloseable {
     public static FuseMount mount(
             Vfs vfs, Path mountPoint, FuseOptions options, SessionEnd sessionEnd, Host host, Counters counters)
             throws IOException {
+        return mount(vfs, mountPoint, options, null, sessionEnd, host, counters);
+    }
+
+    /**
+     * As the other.
+     *
+     * @param lasting null if the mount ends with this process
+     */
+    public static FuseMount mount(
+            Vfs vfs,
+            Path mountPoint,
+            FuseOptions options,
+            @Nullable Lasting lasting,
+            SessionEnd sessionEnd,
+            Host host,
+            Counters counters)
+            throws IOException {
         Path target = mountPoint.toRealPath();
         if (options.transport() != Transport.DEVICE) {
             RingSupport.switchOn();
         }
-        return serve(KernelMount.mount(target, options.toMount()), vfs, target, options, sessionEnd, host, counters);
+        return serve(
+                KernelMount.mount(target, options.toMount()),
+                vfs,
+                target,
+                options,
+                lasting,
+                sessionEnd,
+                host,
+                counters);
     }
 
     /** As {@link #mount} for what a kernel has just mounted, whose first request is not read yet. */
@@ -142,8 +168,26 @@ public final class FuseMount implements AutoCloseable {
             Host host,
             Counters counters)
             throws IOException {
+        return serve(kernel, vfs, target, options, null, sessionEnd, host, counters);
+    }
+
+    /**
+     * As the other.
+     *
+     * @param lasting null if the mount ends with this process
+     */
+    public static FuseMount serve(
+            Kernel kernel,
+            Vfs vfs,
+            Path target,
+            FuseOptions options,
+            @Nullable Lasting lasting,
+            SessionEnd sessionEnd,
+            Host host,
+            Counters counters)
+            throws IOException {
         try {
-            Negotiated negotiated = Negotiated.with(kernel, options);
+            Negotiated negotiated = Negotiated.with(kernel, options, lasting == null ? null : lasting.ledger());
             LOG.log(
                     System.Logger.Level.INFO,
                     "{0} mounted on {1}: FUSE 7.{2}, flags {3}, caching {4}, transport {5}",
@@ -153,7 +197,20 @@ public final class FuseMount implements AutoCloseable {
                     Long.toHexString(negotiated.flags()),
                     negotiated.cacheMode(),
                     negotiated.rings() != null ? "io_uring" : "device");
-            FuseMount mount = new FuseMount(kernel, target, options, negotiated, vfs, sessionEnd, host, counters);
+            FuseMount mount = new FuseMount(
+                    kernel,
+                    target,
+                    options,
+                    negotiated,
+                    negotiated.canLast() ? lasting : null,
+                    vfs,
+                    sessionEnd,
+                    host,
+                    counters);
+            if (options.readaheadKiB() > 0) {
+                kernel.setReadahead(options.readaheadKiB());
+            }
+            mount.parts.session.lookAtRoot();
             mount.parts.start();
             return mount;
         } catch (IOException | RuntimeException | Error e) {
@@ -161,6 +218,46 @@ public final class FuseMount implements AutoCloseable {
             kernel.closeDevice();
             throw e;
         }
+    }
+
+    /**
+     * Takes up the mount of an earlier daemon, which runs no more. Requests are held until {@link Succession#resume}.
+     * The connection stays if this fails.
+     *
+     * @param vfs has not joined the cluster yet
+     * @param options as those of the first daemon
+     * @param sinceNanos by when the earlier daemon had ended
+     */
+    public static FuseMount inherit(
+            Kernel kernel,
+            Vfs vfs,
+            Path target,
+            FuseOptions options,
+            Lasting lasting,
+            long sinceNanos,
+            SessionEnd sessionEnd,
+            Host host,
+            Counters counters)
+            throws IOException {
+        Negotiated negotiated = Negotiated.of(lasting.ledger(), options);
+        FuseMount mount = new FuseMount(kernel, target, options, negotiated, lasting, vfs, sessionEnd, host, counters);
+        Succession succession = Objects.requireNonNull(mount.succession());
+        succession.inherit(sinceNanos, TimeUnit.MILLISECONDS.toNanos(options.nameMs()));
+        mount.parts.readers.start();
+        if (negotiated.rings() != null) {
+            succession.kick(target, RingSupport.queues());
+        }
+        return mount;
+    }
+
+    /** Null if the mount ends with this process. */
+    public @Nullable Succession succession() {
+        return parts.succession;
+    }
+
+    /** The descriptor of the connection, for the next daemon. */
+    public int descriptor() {
+        return kernel.device().fd();
     }
 
     /**
@@ -261,6 +358,11 @@ public final class FuseMount implements AutoCloseable {
     /** Returns when the mount has ended, by whomever, and the session end has run. */
     public void awaitUnmounted() throws InterruptedException {
         over.await();
+    }
+
+    /** As the other, but for no longer than that. @return whether it has ended */
+    public boolean awaitUnmounted(long nanos) throws InterruptedException {
+        return over.await(nanos, TimeUnit.NANOSECONDS);
     }
 
     public boolean isOver() {

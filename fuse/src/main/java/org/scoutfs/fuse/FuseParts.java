@@ -14,12 +14,15 @@ import org.scoutfs.fuse.mount.LiveFlags;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.operation.Dispatcher;
 import org.scoutfs.fuse.operation.Lifecycle;
+import org.scoutfs.fuse.operation.RequestWatch;
 import org.scoutfs.fuse.operation.Session;
 import org.scoutfs.fuse.protocol.Terms;
+import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.fuse.transport.Interrupts;
 import org.scoutfs.fuse.transport.ParkedRequests;
 import org.scoutfs.fuse.transport.Reader;
 import org.scoutfs.fuse.transport.Readers;
+import org.scoutfs.fuse.transport.RequestSlots;
 import org.scoutfs.host.Host;
 import org.scoutfs.vfs.Vfs;
 
@@ -46,6 +49,9 @@ final class FuseParts {
     final Readers readers;
     final LiveFlags flags;
 
+    /** Null if the mount ends with this process. */
+    final @Nullable Succession succession;
+
     private final Kernel kernel;
 
     /** @param lifecycle hears of requests about the connection, not before {@link #start} */
@@ -54,6 +60,7 @@ final class FuseParts {
             Vfs vfs,
             FuseOptions options,
             Negotiated negotiated,
+            @Nullable Lasting lasting,
             Lifecycle lifecycle,
             Host host,
             Counters counters)
@@ -71,7 +78,24 @@ final class FuseParts {
                 counters,
                 negotiated.timeout().longestWaitNanos());
         this.cache = new KernelCache(kernel, terms, vfs, groups, files, () -> allReaders(), parked, host, counters);
-        this.session = new Session(vfs, terms, files, cache, host, counters);
+        RequestSlots slots = null;
+        if (lasting == null) {
+            this.succession = null;
+        } else {
+            slots = new RequestSlots(lasting.ledger(), negotiated.maxWriteBytes(), kernel.device());
+            this.succession = new Succession(
+                    lasting.ledger(),
+                    vfs,
+                    files,
+                    cache,
+                    () -> allReaders(),
+                    slots,
+                    lasting.tellsAtClose(),
+                    host,
+                    counters);
+        }
+        this.session = new Session(
+                vfs, terms, files, cache, succession == null ? RequestWatch.NONE : succession, host, counters);
         this.interrupts = new Interrupts(
                 () -> allReaders(),
                 parked,
@@ -90,6 +114,7 @@ final class FuseParts {
                 options.maxReaders(),
                 negotiated.maxWriteBytes(),
                 negotiated.rings(),
+                slots,
                 host,
                 counters);
         this.flags = new LiveFlags(
@@ -102,7 +127,7 @@ final class FuseParts {
     }
 
     private void connect(Vfs vfs) {
-        vfs.setCacheOwner(cache);
+        vfs.setCacheOwner(succession == null ? cache : succession.cacheOwner());
         vfs.setShownReadOnly(flags::isReadOnly);
         vfs.setAccessTimes(flags);
         vfs.setSynchronous(flags::synchronous);
@@ -142,6 +167,9 @@ final class FuseParts {
         readers.stop();
         parked.close();
         cache.notifier.close();
+        if (succession != null) {
+            succession.close();
+        }
         if (forced) {
             ending.begin(false, () -> {});
             ending.await();

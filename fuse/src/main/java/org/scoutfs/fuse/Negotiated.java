@@ -21,6 +21,7 @@ import org.scoutfs.fuse.protocol.Wire.InitOut;
 import org.scoutfs.fuse.transport.DeviceChannel;
 import org.scoutfs.fuse.transport.RingMemory;
 import org.scoutfs.fuse.transport.RingSupport;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.libc.Platform;
 
 /**
@@ -56,8 +57,12 @@ record Negotiated(
     /** Kernels before MAX_PAGES, and those that refuse it, send no more than this. */
     private static final int PAGES_WITHOUT_MAX_PAGES = 32;
 
-    /** The first request is INIT; until it is answered the kernel holds back all others. */
-    static Negotiated with(Kernel kernel, FuseOptions options) throws IOException {
+    /**
+     * The first request is INIT; until it is answered the kernel holds back all others.
+     *
+     * @param ledger null if the mount ends with this process
+     */
+    static Negotiated with(Kernel kernel, FuseOptions options, @Nullable Ledger ledger) throws IOException {
         try (DeviceChannel x = new DeviceChannel(kernel.device(), kernel.processes(), 0, options.maxWriteBytes())) {
             long n;
             do {
@@ -71,6 +76,9 @@ record Negotiated(
                     throw new IOException("the first FUSE request is not INIT");
                 }
                 Negotiated negotiated = answer(x.request(), options);
+                if (ledger != null && negotiated.canLast()) {
+                    negotiated = negotiated.notedIn(ledger);
+                }
                 int sent = x.send(0, negotiated.write(x.reply(), options));
                 if (sent < 0) {
                     throw new IOException("INIT reply: " + Errno.of(-sent).text());
@@ -81,6 +89,67 @@ record Negotiated(
                 throw new IOException("FUSE INIT: " + e.getMessage(), e);
             }
         }
+    }
+
+    /**
+     * Some kernels keep a withdrawn entry of io_uring among those that have a request, and their search for requests
+     * that are overdue does not expect that (spec/fuse/restarts.md#io_uring).
+     */
+    boolean canLast() {
+        return rings == null || timeout.inForceSeconds() == 0;
+    }
+
+    /** The same, with the memory for io_uring in the ledger. */
+    private Negotiated notedIn(Ledger ledger) throws IOException {
+        ledger.set(Ledger.Word.FUSE_MINOR, minor);
+        ledger.set(Ledger.Word.FUSE_FLAGS, flags);
+        ledger.set(Ledger.Word.FUSE_MAX_WRITE, maxWriteBytes);
+        ledger.set(Ledger.Word.FUSE_TIMEOUT_SECONDS, timeout.inForceSeconds());
+        RingMemory lasting = rings(ledger);
+        return new Negotiated(
+                minor,
+                flags,
+                maxReadahead,
+                maxWriteBytes,
+                maxPages,
+                cacheMode,
+                opensItself,
+                onlyRoot,
+                timeout,
+                lasting);
+    }
+
+    private static @Nullable RingMemory rings(Ledger ledger) throws IOException {
+        return (ledger.get(Ledger.Word.FUSE_FLAGS) & InitFlag.OVER_IO_URING) == 0
+                ? null
+                : RingMemory.in(ledger, RingSupport.queues(), (int) ledger.get(Ledger.Word.FUSE_MAX_WRITE));
+    }
+
+    /** What the first daemon of a mount has settled, with the same options. */
+    static Negotiated of(Ledger ledger, FuseOptions options) throws IOException {
+        long flags = ledger.get(Ledger.Word.FUSE_FLAGS);
+        int maxWrite = (int) ledger.get(Ledger.Word.FUSE_MAX_WRITE);
+        CacheMode mode = mode(options);
+        return new Negotiated(
+                (int) ledger.get(Ledger.Word.FUSE_MINOR),
+                flags,
+                0,
+                maxWrite,
+                maxWrite / Platform.pageBytes(),
+                mode,
+                opensItself(options),
+                options.onlyRoot(),
+                new RequestTimeout(0, (int) ledger.get(Ledger.Word.FUSE_TIMEOUT_SECONDS)),
+                rings(ledger));
+    }
+
+    private static CacheMode mode(FuseOptions options) {
+        return options.cacheMode() == CacheMode.FULL ? CacheMode.LEASED : options.cacheMode();
+    }
+
+    /** Pages of files that nobody opens here could not be kept out of the kernel. */
+    private static boolean opensItself(FuseOptions options) {
+        return options.exclusive() && options.cacheMode() != CacheMode.NONE;
     }
 
     static Negotiated answer(Request init, FuseOptions options) throws FsException {
@@ -100,9 +169,8 @@ record Negotiated(
         }
         int minor = Math.min(theirs, Wire.MINOR);
         long offered = offered(init);
-        CacheMode mode = options.cacheMode() == CacheMode.FULL ? CacheMode.LEASED : options.cacheMode();
-        // Pages of files that nobody opens here could not be kept out of the kernel.
-        boolean opensItself = options.exclusive() && mode != CacheMode.NONE;
+        CacheMode mode = mode(options);
+        boolean opensItself = opensItself(options);
         long flags = (wanted(options, mode) | (timeout.isToBeAskedFor() ? InitFlag.REQUEST_TIMEOUT : 0)) & offered;
         if (opensItself) {
             // Else nobody hears of O_TRUNC.

@@ -31,6 +31,7 @@ class FuseFloorsTest {
             ROOT + ".cache",
             ROOT + ".exclusive",
             ROOT + ".operation",
+            ROOT + ".restart",
             ROOT);
 
     @ArchTest

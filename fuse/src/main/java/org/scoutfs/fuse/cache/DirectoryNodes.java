@@ -51,16 +51,13 @@ public final class DirectoryNodes {
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
             Node first = stripe.nodes.get(ino);
-            if (first == null) {
-                return false;
-            }
             Node node = at(first, parent, place);
-            if (node == null) {
+            if (first != null && node == null) {
                 add(stripe, ino, parent, place);
                 found.increment();
                 return true;
             }
-            return node.lookups == 0;
+            return node != null && node.lookups == 0;
         }
     }
 
@@ -69,8 +66,7 @@ public final class DirectoryNodes {
         long place = place(parent, name);
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
-            Node first = stripe.nodes.get(ino);
-            Node node = first == null ? null : at(first, parent, place);
+            Node node = at(stripe.nodes.get(ino), parent, place);
             if (node == null) {
                 node = add(stripe, ino, parent, place);
             }
@@ -84,22 +80,22 @@ public final class DirectoryNodes {
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
             Node first = stripe.nodes.get(ino);
-            Node node = first == null ? null : at(first, parent, place(parent, name));
+            Node node = at(first, parent, place(parent, name));
             return node != null ? node.id : first == null ? NodeId.of(ino) : 0;
         }
     }
 
     /** The kernel is being given a lookup with an entry of a listing, which has this node id from {@link #listed}. */
     public void giveListed(long nodeId, long parent, byte[] name) {
-        give(nodeId, parent, place(parent, name));
+        give(nodeId, parent, place(parent, name), 1);
     }
 
-    /** The kernel is being given a lookup of a directory by its number, at no place. */
-    public void giveByNumber(long nodeId) {
-        give(nodeId, NOWHERE, NOWHERE);
+    /** The kernel has more lookups of a directory at no place: by its number, or from an earlier daemon. */
+    public void giveByNumber(long nodeId, long lookups) {
+        give(nodeId, NOWHERE, NOWHERE, lookups);
     }
 
-    private void give(long nodeId, long parent, long place) {
+    private void give(long nodeId, long parent, long place, long lookups) {
         long ino = NodeId.ino(nodeId);
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
@@ -107,7 +103,7 @@ public final class DirectoryNodes {
             if (node == null) {
                 node = add(stripe, ino, nodeId, parent, place);
             }
-            node.lookups++;
+            node.lookups += lookups;
         }
     }
 
@@ -115,8 +111,7 @@ public final class DirectoryNodes {
     public void rename(long ino, long parent, byte[] name, long newParent, byte[] newName) {
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
-            Node first = stripe.nodes.get(ino);
-            Node node = first == null ? null : at(first, parent, place(parent, name));
+            Node node = at(stripe.nodes.get(ino), parent, place(parent, name));
             if (node != null) {
                 node.parent = newParent;
                 node.place = place(newParent, newName);
@@ -238,7 +233,7 @@ public final class DirectoryNodes {
      * The node that the kernel has at this place. If there is none: a node that the kernel can move here without a
      * mutex, which is one with the same parent directory, or one without a place.
      */
-    private static @Nullable Node at(Node first, long parent, long place) {
+    private static @Nullable Node at(@Nullable Node first, long parent, long place) {
         Node moves = null;
         for (Node node = first; node != null; node = node.next) {
             if (node.place == place) {

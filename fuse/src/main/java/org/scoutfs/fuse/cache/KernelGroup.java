@@ -158,6 +158,12 @@ public final class KernelGroup {
         return new Lookup(before != 0, (before & ATTRIBUTES) != 0, keeps);
     }
 
+    /** Counts lookups that an earlier daemon has given, with all that it may have given besides. */
+    synchronized void inherit(long ino, long lookups, long sinceNanos) {
+        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | NAMES | OPENED);
+        namesLastUntil(sinceNanos + rules.nameNanos);
+    }
+
     /** @return whether the kernel may keep them */
     synchronized boolean giveAttributes(long ino, long since) {
         return mayKeep(since) && mark(ino, ATTRIBUTES);

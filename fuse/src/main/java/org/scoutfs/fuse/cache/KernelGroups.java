@@ -65,6 +65,11 @@ public final class KernelGroups {
         }
     }
 
+    /** {@link KernelGroup#inherit} of any inode, while no other thread uses the groups. */
+    public void inherit(long ino, long lookups, long sinceNanos) {
+        of(ino).inherit(ino, lookups, sinceNanos);
+    }
+
     /** {@link KernelGroup#outdate} of any inode. */
     KernelGroup.Known outdate(long ino, long flags) {
         Stripe stripe = stripeOf(ino);

@@ -9,7 +9,6 @@ import org.scoutfs.fs.OpenFile;
  * by RELEASE.
  */
 public final class Handle {
-
     public final OpenFile file;
     public final boolean directory;
 

@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class Handles {
         return (long) parts[p].add(handle) * PARTS + p + 1;
     }
 
+    /** Enters a handle under the number that an earlier daemon has given; null frees the number. */
+    public void put(long fh, @Nullable Handle handle) {
+        parts[(int) (fh - 1 & (PARTS - 1))].put((int) ((fh - 1) / PARTS), handle);
+    }
+
     /** EBADF for a number that was never given, or was released. */
     public Handle get(long fh) throws FsException {
         Handle handle = find(fh);
@@ -55,7 +61,7 @@ public final class Handles {
 
     public Handle remove(long fh) throws FsException {
         Handle handle = get(fh);
-        parts[(int) (fh - 1 & (PARTS - 1))].remove((int) ((fh - 1) / PARTS));
+        put(fh, null);
         return handle;
     }
 
@@ -84,35 +90,25 @@ public final class Handles {
 
     private static final class Part {
         volatile @Nullable Handle[] table = new @Nullable Handle[16];
-        private int[] free = new int[16];
-        private int freeCount;
-        private int used;
+        private final BitSet used = new BitSet();
 
         synchronized int add(Handle handle) {
-            int slot;
-            if (freeCount > 0) {
-                slot = free[--freeCount];
-            } else {
-                slot = used++;
-                if (slot == table.length) {
-                    // Whoever reads the old table meanwhile looks for handles that are in both.
-                    table = Arrays.copyOf(table, slot * 2);
-                }
-            }
-            ELEMENT.setRelease(table, slot, handle);
+            int slot = used.nextClearBit(0);
+            put(slot, handle);
             return slot;
         }
 
-        synchronized void remove(int slot) {
-            ELEMENT.setRelease(table, slot, (Handle) null);
-            if (freeCount == free.length) {
-                free = Arrays.copyOf(free, freeCount * 2);
+        synchronized void put(int slot, @Nullable Handle handle) {
+            if (slot >= table.length) {
+                // A thread that reads the old table meanwhile looks for handles that are in both.
+                table = Arrays.copyOf(table, slot * 2);
             }
-            free[freeCount++] = slot;
+            used.set(slot, handle != null);
+            ELEMENT.setRelease(table, slot, handle);
         }
 
         synchronized void drain(Consumer<Handle> released) {
-            for (int i = 0; i < used; i++) {
+            for (int i = 0; i < table.length; i++) {
                 Handle handle = table[i];
                 if (handle != null) {
                     table[i] = null;

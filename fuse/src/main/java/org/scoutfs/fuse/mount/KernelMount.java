@@ -54,12 +54,47 @@ public final class KernelMount implements Kernel {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private KernelMount(int fd, String target, boolean viaHelper, boolean blockDevice) {
+        this(fd, target, viaHelper, blockDevice, at(target));
+    }
+
+    private KernelMount(
+            int fd, String target, boolean viaHelper, boolean blockDevice, MountTable.@Nullable Entry entry) {
         this.fd = fd;
         this.target = target;
         this.viaHelper = viaHelper;
         this.blockDevice = blockDevice;
+        this.entry = entry;
+    }
+
+    private static MountTable.@Nullable Entry at(String target) {
         MountTable table = table();
-        this.entry = table == null ? null : table.at(target);
+        return table == null ? null : table.at(target);
+    }
+
+    /**
+     * The mount of a connection that another process has made, at the oldest of its places that nothing covers.
+     *
+     * @param connection its number below {@code /sys/fs/fuse/connections}
+     * @return null if the connection has ended, or the mount has no such place any more
+     */
+    public static @Nullable KernelMount inherit(int fd, long connection) throws IOException {
+        MountTable table = MountTable.read();
+        // After the table was read: the number is this mount's only as long as the connection lives.
+        if (MountCalls.isBroken(fd)) {
+            return null;
+        }
+        return table.entries().stream()
+                .filter(entry -> entry.type().startsWith("fuse")
+                        && MountTable.connection(entry.number()) == connection
+                        && entry.equals(table.at(entry.mountPoint())))
+                .findFirst()
+                .map(entry -> new KernelMount(
+                        fd,
+                        entry.mountPoint(),
+                        MountCalls.geteuid() != 0,
+                        entry.type().startsWith(BLOCK_DEVICE_TYPE),
+                        entry))
+                .orElse(null);
     }
 
     /**

@@ -253,6 +253,11 @@ public final class MountedDevice {
         return dead;
     }
 
+    /** Takes what is mounted on a directory away, without a question to its daemon. */
+    public static void detach(Path directory) {
+        MountCalls.umount2(NameText.of(directory), MountCalls.UMOUNT_NOFOLLOW | MountCalls.MNT_DETACH);
+    }
+
     /**
      * Whether the daemon of what is mounted on a directory is dead. One that does not answer is not, and is waited for
      * some seconds only.

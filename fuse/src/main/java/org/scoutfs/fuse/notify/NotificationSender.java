@@ -51,6 +51,14 @@ public final class NotificationSender {
         return invalidateInode(ino, offset, lengthBytes);
     }
 
+    /** As {@link #invalidateAttributes} by one node id. @return whether the kernel has that inode */
+    public boolean invalidateNode(long node) {
+        message.set(JAVA_LONG, BODY + Notify.INODE_OFF, -1);
+        message.set(JAVA_LONG, BODY + Notify.INODE_LEN, 0);
+        message.set(JAVA_LONG, BODY + Notify.INODE_INO, node);
+        return send(Notify.INVAL_INODE, Notify.INODE_SIZE) != -Errno.ENOENT.number();
+    }
+
     /** Asks the kernel to give inodes back that are not in use. */
     public void prune(long[] inos) {
         long[] all = LongStream.of(inos)

@@ -95,6 +95,16 @@ public final class Notifier implements AutoCloseable {
         }
     }
 
+    /** Whether no notification is being sent, or waits for that. */
+    public boolean isIdle() {
+        lock.lock();
+        try {
+            return tasks.isEmpty() && idle == total;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** The session is over: notifications are not repeated any more. */
     public boolean isClosed() {
         return closed;

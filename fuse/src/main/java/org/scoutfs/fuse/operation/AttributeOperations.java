@@ -29,22 +29,11 @@ final class AttributeOperations {
     private final Session session;
     private final KernelCache cache;
     private final PastPages pastPages;
-    private volatile @Nullable Attributes lastOfRoot;
 
     AttributeOperations(Session session, PastPages pastPages) {
         this.session = session;
         this.cache = session.cache;
         this.pastPages = pastPages;
-        this.lastOfRoot = firstOfRoot(session.vfs);
-    }
-
-    private static @Nullable Attributes firstOfRoot(Vfs vfs) {
-        try {
-            return vfs.getattr(Vfs.ROOT_INO);
-        } catch (FsException e) {
-            // The first GETATTR gets the failure, too.
-            return null;
-        }
     }
 
     int getattr(Exchange x) throws FsException {
@@ -58,10 +47,10 @@ final class AttributeOperations {
     private int getRootAttributes(Exchange x) throws FsException {
         try {
             Attributes found = session.vfs.getattr(Vfs.ROOT_INO);
-            lastOfRoot = found;
+            session.lastOfRoot = found;
             return session.grants.attributes(x, found);
         } catch (FsException e) {
-            Attributes last = lastOfRoot;
+            Attributes last = session.lastOfRoot;
             if (!x.isForUnmount() || last == null) {
                 throw e;
             }

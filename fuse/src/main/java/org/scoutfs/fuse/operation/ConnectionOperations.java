@@ -35,6 +35,7 @@ final class ConnectionOperations {
     private void forget(long node, long lookups) {
         session.listed.lost();
         session.grants.forget(node, lookups);
+        session.watch.forgotten(node, lookups);
         session.cache.overtaken.evicted(NodeId.ino(node));
     }
 

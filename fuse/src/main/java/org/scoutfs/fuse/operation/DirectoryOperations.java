@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Attributes;
@@ -27,7 +28,7 @@ import org.scoutfs.fuse.protocol.Wire.ReleaseIn;
 import org.scoutfs.fuse.transport.Exchange;
 
 /** Requests on open directories. */
-final class DirectoryOperations {
+public final class DirectoryOperations {
     private static final int DT_DIR = 4;
     private static final int DT_REG = 8;
 
@@ -214,6 +215,11 @@ final class DirectoryOperations {
         byte[] name = new byte[body.get(JAVA_INT, at + EntryOut.SIZE + Dirent.NAMELEN)];
         MemorySegment.copy(body, JAVA_BYTE, at + EntryOut.SIZE + Dirent.NAME, name, 0, name.length);
         return name;
+    }
+
+    /** The node ids of which the reply in hand gives a lookup with a listing. */
+    public static void forEachListed(Exchange x, LongConsumer action) {
+        forEachNode(x.reply().body(), x.givenListing(), (node, at) -> action.accept(node));
     }
 
     /** An entry with a node id, which begins there in the reply's body. */

@@ -159,6 +159,7 @@ public final class Dispatcher implements RequestHandler {
 
     /** As {@link #execute}, unless the request was put aside and its wait has ended with an error. */
     private int again(Exchange x, RequestTable.Row row) {
+        int instead = session.watch.before(x);
         Parked before = x.takeResumed();
         if (before != null) {
             parked.begun(before);
@@ -167,7 +168,7 @@ public final class Dispatcher implements RequestHandler {
                 return Failures.toKernel(before.errno);
             }
         }
-        return execute(x, row);
+        return instead == RequestWatch.EXECUTE ? session.watch.after(x, execute(x, row)) : instead;
     }
 
     @Override

@@ -151,7 +151,7 @@ final class NameOperations {
         long ino = found.ino();
         long node = ino == x.ino() ? x.request().nodeId() : NodeId.of(ino);
         if (Modes.isDirectory(found.mode())) {
-            cache.directories.giveByNumber(node);
+            cache.directories.giveByNumber(node, 1);
         }
         return session.grants.entryWithoutName(x, node, found);
     }

@@ -1,8 +1,11 @@
 package org.scoutfs.fuse.operation;
 
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Troubles;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Attributes;
 import org.scoutfs.fuse.cache.Grants;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
@@ -23,16 +26,32 @@ public final class Session {
     final KernelCache cache;
     final KernelGroups groups;
     final Grants grants;
+    final RequestWatch watch;
     final ListedDirectories listed;
     final CallerAccess callerAccess = new CallerAccess();
     final MemoryCopies copies;
     final Troubles troubles;
     final Counter repeatedReads;
 
+    /** The attributes of the root that were seen last. */
+    volatile @Nullable Attributes lastOfRoot;
+
     /** The kernel has let go: callers wait no more, and their thread ids may be those of others. */
     private volatile boolean disconnected;
 
     public Session(Vfs vfs, Terms terms, OpenFiles files, KernelCache cache, Host host, Counters counters) {
+        this(vfs, terms, files, cache, RequestWatch.NONE, host, counters);
+    }
+
+    public Session(
+            Vfs vfs,
+            Terms terms,
+            OpenFiles files,
+            KernelCache cache,
+            RequestWatch watch,
+            Host host,
+            Counters counters) {
+        this.watch = watch;
         this.vfs = vfs;
         this.terms = terms;
         this.host = host;
@@ -44,6 +63,15 @@ public final class Session {
         this.copies = new MemoryCopies(host.threads());
         this.troubles = counters.troubles();
         this.repeatedReads = counters.get("fuse_repeated_reads");
+    }
+
+    /** So that umount(8) can be answered without a leader. May wait for the lock of the root. */
+    public void lookAtRoot() {
+        try {
+            lastOfRoot = vfs.getattr(Vfs.ROOT_INO);
+        } catch (FsException e) {
+            // The first GETATTR gets the failure, too.
+        }
     }
 
     /** Notes something that the kernel may have of an inode, by a flag of {@link KernelGroup}. */

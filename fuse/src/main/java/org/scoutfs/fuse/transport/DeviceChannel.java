@@ -17,12 +17,13 @@ import org.scoutfs.libc.PageMemory;
  * data begin on a page and go to a device as they are.
  */
 public final class DeviceChannel implements Source, Port {
-    private static final int START = Wire.PAGE_BYTES - Wire.InHeader.SIZE - Wire.WriteIn.SIZE;
+    static final int START = Wire.PAGE_BYTES - Wire.InHeader.SIZE - Wire.WriteIn.SIZE;
 
     private static final long PATIENCE_NANOS = 1_000_000;
 
     private final FuseDevice device;
     private final @Nullable HostClock patience;
+    private final @Nullable RequestSlots slots;
     private final MemorySegment requestMemory;
     private final MemorySegment replyMemory;
     private final Request request;
@@ -31,27 +32,34 @@ public final class DeviceChannel implements Source, Port {
 
     /** @param index a number for the exchange */
     public DeviceChannel(FuseDevice device, ProcessFiles processes, int index, int maxWriteBytes) {
-        this(device, processes, index, maxWriteBytes, null);
+        this(device, processes, index, maxWriteBytes, null, null);
     }
 
-    private DeviceChannel(
-            FuseDevice device, ProcessFiles processes, int index, int maxWriteBytes, @Nullable HostClock patience) {
+    /**
+     * @param slots null if the mount ends with this process
+     * @param patience for a mount whose other requests come elsewhere: what comes here can wait a millisecond. After a
+     *     FORGET more are let come together, which then are one message, and the kernel need not wake this reader for
+     *     each
+     */
+    DeviceChannel(
+            FuseDevice device,
+            ProcessFiles processes,
+            int index,
+            int maxWriteBytes,
+            @Nullable RequestSlots slots,
+            @Nullable HostClock patience) {
+        this.slots = slots;
         this.device = device;
         this.patience = patience;
-        requestMemory = PageMemory.map(Wire.PAGE_BYTES + maxWriteBytes + 2L * Wire.PAGE_BYTES);
+        requestMemory = slots == null ? PageMemory.map(requestBytes(maxWriteBytes)) : slots.take();
         replyMemory = PageMemory.map(ReplyBuffer.memoryFor(maxWriteBytes));
         request = new Request(requestMemory, START);
         reply = new ReplyBuffer(replyMemory);
         exchange = new Exchange(index, this, processes);
     }
 
-    /**
-     * For a mount whose other requests come elsewhere: what comes here can wait a millisecond. After a FORGET more are
-     * let come together, which then are one message, and whoever causes them need not wake this reader for each.
-     */
-    static DeviceChannel patient(
-            FuseDevice device, ProcessFiles processes, int index, int maxWriteBytes, HostClock clock) {
-        return new DeviceChannel(device, processes, index, maxWriteBytes, clock);
+    static int requestBytes(int maxWriteBytes) {
+        return maxWriteBytes + 3 * Wire.PAGE_BYTES;
     }
 
     @Override
@@ -76,6 +84,11 @@ public final class DeviceChannel implements Source, Port {
 
     @Override
     public long receive() {
+        int inherited = slots == null ? 0 : slots.takeInherited(requestMemory);
+        if (inherited > 0) {
+            exchange.inherits(request.unique());
+            return inherited;
+        }
         if (patience != null && exchange.inFlight().type().has(RequestKind.Trait.FORGETS)) {
             try {
                 patience.sleep(PATIENCE_NANOS);
@@ -88,7 +101,7 @@ public final class DeviceChannel implements Source, Port {
 
     /** Puts a request that was put aside where one from the device would be. */
     void load(byte[] copy) {
-        MemorySegment.copy(MemorySegment.ofArray(copy), 0, requestMemory, START, copy.length);
+        RequestSlots.put(requestMemory, copy);
     }
 
     @Override
@@ -131,7 +144,11 @@ public final class DeviceChannel implements Source, Port {
 
     @Override
     public void close() {
-        PageMemory.unmap(requestMemory);
+        if (slots == null) {
+            PageMemory.unmap(requestMemory);
+        } else {
+            slots.free(requestMemory);
+        }
         PageMemory.unmap(replyMemory);
     }
 }

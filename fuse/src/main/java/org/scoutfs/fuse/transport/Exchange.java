@@ -41,6 +41,8 @@ public final class Exchange {
     private volatile long late;
     private volatile long overtaken;
     private volatile long unmounting;
+    private volatile long admitted;
+    private long inherited;
     private long since;
     private int untimed;
 
@@ -192,7 +194,7 @@ public final class Exchange {
         storing = request.unique();
     }
 
-    boolean isStoring(long unique) {
+    public boolean isStoring(long unique) {
         return storing == unique;
     }
 
@@ -222,6 +224,25 @@ public final class Exchange {
 
     public boolean isOvertaken() {
         return overtaken == request.unique();
+    }
+
+    /** The request with this number was in the hands of an earlier daemon. */
+    void inherits(long unique) {
+        inherited = unique;
+    }
+
+    public boolean isInherited() {
+        return inherited == request.unique();
+    }
+
+    /** Whether the request in hand is let in to be executed; said before it looks whether it may. */
+    public void setAdmitted(boolean now) {
+        admitted = now ? request.unique() : 0;
+    }
+
+    /** For all threads. */
+    public boolean isAdmitted(long unique) {
+        return admitted == unique;
     }
 
     /** From when on revocations make what the operation found out unfit for keeping. */

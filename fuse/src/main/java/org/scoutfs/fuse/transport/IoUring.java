@@ -155,6 +155,10 @@ final class IoUring implements AutoCloseable {
         INT.setRelease(submissionRing, submissionTail, prepared);
     }
 
+    int fd() {
+        return fd;
+    }
+
     /** Whether the kernel has carried out this entry, as far as it could without waiting. */
     boolean isSubmitted(int number) {
         return (int) INT.getAcquire(submissionRing, submissionHead) - number > 0;

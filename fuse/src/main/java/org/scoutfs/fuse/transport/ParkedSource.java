@@ -9,11 +9,16 @@ final class ParkedSource implements Source {
 
     private final ParkedRequests parked;
     private final DeviceChannel own;
+    private final @Nullable RingAnchor anchor;
     private volatile Exchange exchange;
     private @Nullable RingEntry entry;
 
-    /** @param own where requests that came over the device are executed */
-    ParkedSource(ParkedRequests parked, DeviceChannel own) {
+    /**
+     * @param own where requests that came over the device are executed
+     * @param anchor null if entries of io_uring need not outlive this process
+     */
+    ParkedSource(ParkedRequests parked, DeviceChannel own, @Nullable RingAnchor anchor) {
+        this.anchor = anchor;
         this.parked = parked;
         this.own = own;
         this.exchange = own.exchange();
@@ -21,7 +26,7 @@ final class ParkedSource implements Source {
 
     @Override
     public int open() {
-        return 0;
+        return anchor == null ? 0 : anchor.hold();
     }
 
     @Override

@@ -25,11 +25,13 @@ public final class Readers implements ReaderList {
     private final List<ReaderPool> pools = new ArrayList<>();
     private final List<RingQueue> queues = new ArrayList<>();
     private final @Nullable Courtesy courtesy;
+    private final @Nullable RingAnchor anchor;
 
     /**
      * @param wanted readers that serve when nobody waits, 0: by number of processors
      * @param limit with those that stand in for waiting ones
      * @param ringMemory for requests over io_uring; null if they come over the device
+     * @param slots null if the mount ends with this process; else {@code ringMemory} is in the ledger, too
      */
     public Readers(
             FuseDevice device,
@@ -40,19 +42,20 @@ public final class Readers implements ReaderList {
             int limit,
             int maxWriteBytes,
             @Nullable RingMemory ringMemory,
+            @Nullable RequestSlots slots,
             Host host,
             Counters counters)
             throws IOException {
         HostClock clock = host.clock();
         boolean rings = ringMemory != null;
+        anchor = rings && slots != null ? new RingAnchor() : null;
         AtomicInteger indexes = new AtomicInteger();
         int places = wanted > 0 ? wanted : Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 16);
         pools.add(new ReaderPool(
                 "fuse-reader",
                 handler,
-                () -> rings
-                        ? DeviceChannel.patient(device, processes, indexes.getAndIncrement(), maxWriteBytes, clock)
-                        : new DeviceChannel(device, processes, indexes.getAndIncrement(), maxWriteBytes),
+                () -> new DeviceChannel(
+                        device, processes, indexes.getAndIncrement(), maxWriteBytes, slots, rings ? clock : null),
                 all,
                 rings ? 1 : places,
                 limit,
@@ -64,7 +67,9 @@ public final class Readers implements ReaderList {
                 "fuse-parked",
                 handler,
                 () -> new ParkedSource(
-                        parked, new DeviceChannel(device, processes, indexes.getAndIncrement(), maxWriteBytes)),
+                        parked,
+                        new DeviceChannel(device, processes, indexes.getAndIncrement(), maxWriteBytes, slots, null),
+                        anchor),
                 all,
                 1,
                 Math.min(limit, MOST_PARKED_READERS),
@@ -77,7 +82,11 @@ public final class Readers implements ReaderList {
         courtesy = queueCount > 1 ? Courtesy.make(host, counters) : null;
         for (int q = 0; q < queueCount; q++) {
             RingQueue queue = new RingQueue(
-                    device.fd(), q, Objects.requireNonNull(ringMemory), courtesy == null ? null : courtesy.turn());
+                    device.fd(),
+                    q,
+                    Objects.requireNonNull(ringMemory),
+                    courtesy == null ? null : courtesy.turn(),
+                    anchor);
             queues.add(queue);
             pools.add(new ReaderPool(
                     "fuse-ring-" + q,
@@ -115,6 +124,9 @@ public final class Readers implements ReaderList {
         queues.forEach(RingQueue::close);
         if (courtesy != null) {
             courtesy.close();
+        }
+        if (anchor != null) {
+            anchor.close();
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
@@ -24,8 +25,8 @@ import org.scoutfs.fuse.protocol.Wire.OutHeader;
 public final class RingEntry implements Port {
     private static final int ARGUMENTS = 128;
     private static final int MOST_ARGUMENTS = 128;
-    private static final int COMMIT_ID = 264;
-    private static final int PAYLOAD_BYTES = 272;
+    static final int COMMIT_ID = 264;
+    static final int PAYLOAD_BYTES = 272;
     private static final int HEADER_AREA = 288;
     static final int PAYLOAD = 2 * Wire.PAGE_BYTES;
 
@@ -36,10 +37,17 @@ public final class RingEntry implements Port {
     private final ReplyBuffer reply;
     private final Exchange exchange;
 
+    /** Null if the mount ends with this process. */
+    final @Nullable EntryNotes notes;
+
+    /** Of the last request that was answered. */
+    private volatile long answeredId;
+
     /** Of the command that carries the last reply. */
     private volatile int command;
 
-    RingEntry(RingQueue queue, int index, MemorySegment memory) {
+    RingEntry(RingQueue queue, int index, MemorySegment memory, boolean noted) {
+        this.notes = noted ? new EntryNotes(memory) : null;
         this.queue = queue;
         this.index = index;
         this.memory = memory;
@@ -75,6 +83,9 @@ public final class RingEntry implements Port {
 
     /** Puts the request together that the kernel has put here. @return its length */
     int received() {
+        if (notes != null) {
+            notes.taken();
+        }
         int length = memory.get(JAVA_INT, InHeader.LEN);
         int fixed = length - InHeader.SIZE - memory.get(JAVA_INT, PAYLOAD_BYTES);
         if (fixed < 0 || fixed > MOST_ARGUMENTS) {
@@ -105,10 +116,10 @@ public final class RingEntry implements Port {
         memory.set(JAVA_INT, OutHeader.ERROR, error);
         memory.set(JAVA_LONG, OutHeader.UNIQUE, request.unique());
         memory.set(JAVA_INT, PAYLOAD_BYTES, bodyLength);
-        queue.commit(
-                this,
-                memory.get(JAVA_LONG, COMMIT_ID),
-                !exchange.inFlight().type().has(RequestKind.Trait.UNAWAITED));
+        if (notes != null) {
+            notes.answered(commitId());
+        }
+        queue.commit(this, commitId(), !exchange.inFlight().type().has(RequestKind.Trait.UNAWAITED));
         return 0;
     }
 
@@ -118,12 +129,27 @@ public final class RingEntry implements Port {
      */
     void commits(int number) {
         command = number;
+        answeredId = commitId();
         exchange.end();
     }
 
     @Override
     public int queue() {
         return queue.processor();
+    }
+
+    /** What the kernel knows the request in this entry by. */
+    long commitId() {
+        return memory.get(JAVA_LONG, COMMIT_ID);
+    }
+
+    /** Notes it if the kernel has the last reply. The monitor of the ring is held. @return whether it has */
+    boolean noteDelivery() {
+        boolean delivered = delivered();
+        if (delivered && notes != null) {
+            notes.delivered(answeredId);
+        }
+        return delivered;
     }
 
     /** What was sent is with the kernel on return. */

@@ -2,6 +2,7 @@ package org.scoutfs.fuse.transport;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.libc.PageMemory;
 
 /**
@@ -13,10 +14,32 @@ import org.scoutfs.libc.PageMemory;
  * @param entryBytes of one {@link RingEntry}
  */
 public record RingMemory(MemorySegment all, long entryBytes) {
+    /** Between the Java heap and the places that Linux chooses by itself. */
+    private static final long FAR_OFF = 0x3000_0000_0000L;
+
     /** @throws OutOfMemoryError if the system does not give so much */
     public static RingMemory reserve(int queues, int maxWriteBytes) {
         long each = RingEntry.memoryFor(maxWriteBytes);
         return new RingMemory(PageMemory.allocate(Arena.ofAuto(), each * RingQueue.ENTRIES * queues), each);
+    }
+
+    /**
+     * As {@link #reserve}, in a ledger. The kernel takes the reply to a request from the address to which it has put
+     * that, also from another process. So all daemons of a mount have this memory at one address, where nothing else is
+     * likely to be.
+     *
+     * @throws OutOfMemoryError also if a successor cannot have that address
+     */
+    public static RingMemory in(Ledger ledger, int queues, int maxWriteBytes) {
+        long each = RingEntry.memoryFor(maxWriteBytes);
+        long before = ledger.get(Ledger.Word.RING_ADDRESS);
+        MemorySegment all =
+                ledger.map(Ledger.Area.RINGS, each * RingQueue.ENTRIES * queues, before == 0 ? FAR_OFF : before);
+        if (before != 0 && all.address() != before) {
+            throw new OutOfMemoryError("the address " + Long.toHexString(before) + " is taken");
+        }
+        ledger.set(Ledger.Word.RING_ADDRESS, all.address());
+        return new RingMemory(all, each);
     }
 
     public MemorySegment entry(int queue, int index) {

@@ -7,6 +7,11 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.fuse.protocol.Wire;
@@ -48,6 +53,14 @@ public final class RingQueue implements AutoCloseable {
     private final int processor;
     private final RingEntry[] entries = new RingEntry[ENTRIES];
     private final Courtesy.@Nullable Turn turn;
+    private final @Nullable RingAnchor anchor;
+
+    /** Entries whose reply is not noted as delivered yet, the oldest first; under the monitor of the ring. */
+    private final ArrayDeque<RingEntry> answered = new ArrayDeque<>();
+
+    /** Entries with a request that came before the first reader was ready. */
+    private final Queue<RingEntry> early = new ConcurrentLinkedQueue<>();
+
     private final MemorySegment vectors = PageMemory.allocate(Arena.ofAuto(), (long) IOVECS_BYTES * ENTRIES);
 
     /** Made by the first reader, before any other is started. */
@@ -57,13 +70,15 @@ public final class RingQueue implements AutoCloseable {
      * @param processor of which the queue is
      * @param memory of all queues
      * @param turn of its readers, null where there is no courtesy
+     * @param anchor null if the mount ends with this process
      */
-    RingQueue(int fd, int processor, RingMemory memory, Courtesy.@Nullable Turn turn) {
+    RingQueue(int fd, int processor, RingMemory memory, Courtesy.@Nullable Turn turn, @Nullable RingAnchor anchor) {
+        this.anchor = anchor;
         this.fd = fd;
         this.processor = processor;
         this.turn = turn;
         for (int i = 0; i < ENTRIES; i++) {
-            entries[i] = new RingEntry(this, i, memory.entry(processor, i));
+            entries[i] = new RingEntry(this, i, memory.entry(processor, i), anchor != null);
         }
     }
 
@@ -71,8 +86,9 @@ public final class RingQueue implements AutoCloseable {
     int open() {
         // A processor that may be plugged in some time cannot be bound to yet; its queue has to be served all the same.
         TransportCalls.bindToProcessor(processor);
-        if (ring != null) {
-            return 0;
+        int held = anchor == null ? 0 : anchor.hold();
+        if (ring != null || held < 0) {
+            return held;
         }
         IoUring made;
         try {
@@ -81,8 +97,13 @@ public final class RingQueue implements AutoCloseable {
             return e.negatedErrno();
         }
         ring = made;
+        List<RingEntry> unused = new ArrayList<>();
+        int inherited = inherit(made, unused);
+        if (inherited < 0) {
+            return inherited;
+        }
         synchronized (made) {
-            for (RingEntry entry : entries) {
+            for (RingEntry entry : unused) {
                 long at = (long) IOVECS_BYTES * entry.index();
                 entry.describe(vectors.asSlice(at, IOVECS_BYTES));
                 MemorySegment sqe = made.entry();
@@ -95,6 +116,37 @@ public final class RingQueue implements AutoCloseable {
         int result = made.submit();
         // An error is there at once; a request would be there with result 0 and is left for later.
         return result == 0 && made.isCompleted() ? Math.min(made.result(), 0) : result;
+    }
+
+    /**
+     * Takes up the requests and the replies that a predecessor has left in the entries.
+     *
+     * @param unused gets the entries that the kernel does not know
+     * @return 0 or a negated errno
+     */
+    private int inherit(IoUring made, List<RingEntry> unused) {
+        for (RingEntry entry : entries) {
+            switch (entry.notes == null ? EntryNotes.Left.NOTHING : entry.notes.inherit()) {
+                case NOTHING -> unused.add(entry);
+                case REQUEST -> {
+                    entry.exchange().inherits(entry.commitId());
+                    early.add(entry);
+                }
+                case REPLY -> commit(entry, entry.commitId(), true);
+            }
+        }
+        int result = made.submit();
+        for (; result == 0 && made.isCompleted(); made.take()) {
+            RingEntry entry = entries[(int) made.userData()];
+            if (made.result() == -Errno.ENOENT.number()) {
+                // The kernel had that reply.
+                unused.add(entry);
+            } else {
+                result = Math.min(made.result(), 0);
+                early.add(entry);
+            }
+        }
+        return result;
     }
 
     private void fill(MemorySegment sqe, int command, RingEntry entry) {
@@ -116,6 +168,12 @@ public final class RingQueue implements AutoCloseable {
     void commit(RingEntry entry, long commitId, boolean waited) {
         IoUring made = opened();
         synchronized (made) {
+            if (anchor != null) {
+                while (!answered.isEmpty() && answered.getFirst().noteDelivery()) {
+                    answered.removeFirst();
+                }
+                answered.addLast(entry);
+            }
             MemorySegment sqe = made.entry();
             fill(sqe, COMMIT_AND_FETCH, entry);
             sqe.set(JAVA_LONG, SQE_COMMIT_ID, commitId);
@@ -142,6 +200,11 @@ public final class RingQueue implements AutoCloseable {
         IoUring made = opened();
         if (turn != null) {
             turn.awaits(tid);
+        }
+        RingEntry waiting = early.poll();
+        if (waiting != null) {
+            made.submit();
+            return waiting.index();
         }
         int result = made.await();
         if (result == 0) {

@@ -78,7 +78,7 @@ class DirectoryNodesTest {
     @Test
     void aDirectoryReachedByNumberTakesThePlaceWhereItIsFound() {
         long first = NodeId.of(DIR);
-        nodes.giveByNumber(first);
+        nodes.giveByNumber(first, 1);
         assertThat(nodes.find(DIR, ROOT, A)).isFalse();
         assertThat(nodes.give(DIR, ROOT, A)).isEqualTo(first);
         assertThat(nodes.find(DIR, OTHER, B)).isTrue();

@@ -31,7 +31,7 @@ class NewNamesTest {
 
     private final MemorySource device = new MemorySource(MAX_WRITE);
     private final RingMemory memory = RingMemory.reserve(1, MAX_WRITE);
-    private final RingEntry entry = new RingQueue(-1, 0, memory, null).entry(0);
+    private final RingEntry entry = new RingQueue(-1, 0, memory, null, null).entry(0);
 
     @Test
     void nameAndGroupArrive() throws Exception {

@@ -1,0 +1,22 @@
+/**
+ * What lets a mount outlive its daemon (spec/fuse/restarts.md). A restart on purpose and one after a crash take the
+ * same way: the daemon keeps notes in the ledger all the time, its process ends, and the next one reads them. On
+ * purpose it only commits first.
+ *
+ * <ul>
+ *   <li>{@link org.scoutfs.fuse.restart.Succession}: the steps of both daemons. Begin here.
+ *   <li>{@code Notes}: what is noted around each request, in {@code LookupNotes}, {@code HandleNotes} and
+ *       {@code ChangeNotes}; and what programs are told of a crash.
+ *   <li>{@code Gate}, {@code HeldRevocations}: hold requests and revocations back meanwhile.
+ *   <li>{@code LostLookups}, {@code RepeatedRequests}: what a daemon was just doing when it died.
+ * </ul>
+ *
+ * <p><b>Invariant.</b> The notes never have less than the kernel: they are made before a reply, and taken out after the
+ * request that ends them.
+ *
+ * <p><b>Locks</b>, held for memory accesses only, each alone or before that of its {@code Records}.
+ */
+@NullMarked
+package org.scoutfs.fuse.restart;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,84 @@
+package org.scoutfs.fuse.transport;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.scoutfs.error.Reason;
+import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.host.Uninterruptibly;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Fetches the requests that have come while no daemon served the queues of io_uring (spec/fuse/restarts.md#io_uring).
+ * The kernel gives such a request out only in exchange for a reply on its queue. So a process on each processor calls
+ * statfs(2) of the mount, which needs no lock of the kernel, and is answered at once with an error. Safe for all
+ * threads.
+ *
+ * <p>A thread of the daemon must not make these calls: it would keep a killed daemon from ending.
+ */
+public final class QueueKicks {
+    private static final System.Logger LOG = System.getLogger(QueueKicks.class.getName());
+
+    /** It waits for the end of its input, by when its process id is known. */
+    private static final String SCRIPT = """
+        place=$(printf '%s.')
+        set -- "${place%%.}"
+        while [ $# -lt %d ]; do set -- "$@" "$@"; done
+        read -r go
+        exec stat -f -- "$@"
+        """;
+
+    private final Set<Long> pids = ConcurrentHashMap.newKeySet();
+
+    /** Whether a request is one of these calls. */
+    public boolean isKick(Exchange x) {
+        return x.request().opcode() == Opcode.STATFS
+                && pids.contains((long) x.request().pid());
+    }
+
+    /** On a thread of its own, which ends afterwards. */
+    public void run(Path mountPoint, int queues) {
+        // Most entries go on fetching by themselves. One whose request waits does not: so each entry gets its turn.
+        String script = String.format(Locale.ROOT, SCRIPT, octal(mountPoint), RingQueue.ENTRIES);
+        List<Process> callers = new ArrayList<>();
+        try {
+            for (int queue = 0; queue < queues; queue++) {
+                // A process begins with the processors of the thread that starts it.
+                if (TransportCalls.bindToProcessor(queue) == 0) {
+                    callers.add(start(script));
+                }
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "calls from the time of the restart wait until the next call on their processor: {0}",
+                    Reason.of(e));
+        }
+        callers.forEach(caller -> Uninterruptibly.await(caller::waitFor));
+        pids.clear();
+    }
+
+    /** Its name may have any bytes, which the JVM cannot put on a command line. */
+    private static String octal(Path path) {
+        StringBuilder text = new StringBuilder();
+        for (byte b : NameText.encode(NameText.of(path))) {
+            text.append('\\').append(Integer.toOctalString(b & 0xff));
+        }
+        return text.toString();
+    }
+
+    private Process start(String script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        Process caller = builder.start();
+        pids.add(caller.pid());
+        caller.getOutputStream().close();
+        return caller;
+    }
+}

@@ -1,0 +1,67 @@
+package org.scoutfs.fuse.restart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.scoutfs.error.FsException;
+import org.scoutfs.ledger.HeapMemory;
+import org.scoutfs.ledger.Ledger;
+
+class ChangeNotesTest {
+    private HeapMemory memory = new HeapMemory();
+    private ChangeNotes notes = new ChangeNotes(Ledger.create(memory));
+
+    /** @return how many inodes have lost changes */
+    private int crash(long openSeq) throws FsException {
+        memory = memory.copy();
+        notes = new ChangeNotes(Ledger.of(memory));
+        return notes.inherit(openSeq, _ -> {});
+    }
+
+    private List<Long> told() {
+        return LongStream.range(1, 10).filter(notes::tell).boxed().toList();
+    }
+
+    @Test
+    void onlyTheOpenTransactionIsLost() throws FsException {
+        notes.changed(1, 7);
+        notes.changed(2, 7);
+        notes.changed(2, 8);
+        notes.changed(3, 8);
+
+        assertThat(crash(8)).isEqualTo(2);
+        assertThat(told()).containsExactly(2L, 3L);
+        assertThat(told()).isEmpty();
+    }
+
+    @Test
+    void syncWithoutCommitCoversOnlyWhatCameBeforeIt() throws FsException {
+        notes.changed(1, 7);
+        notes.changed(2, 7);
+        long first = notes.stamp(1);
+        long second = notes.stamp(2);
+        notes.changed(2, 7);
+        notes.synced(1, first);
+        notes.synced(2, second);
+
+        crash(7);
+
+        assertThat(told()).containsExactly(2L);
+    }
+
+    @Test
+    void lossOutlivesFurtherCrashesUntilASyncTellsIt() throws FsException {
+        notes.changed(1, 7);
+        crash(7);
+        assertThat(notes.tellAtWrite(1)).isTrue();
+
+        assertThat(crash(9)).isZero();
+
+        assertThat(notes.tellAtWrite(1)).isFalse();
+        assertThat(told()).containsExactly(1L);
+        crash(9);
+        assertThat(told()).isEmpty();
+    }
+}

@@ -294,6 +294,10 @@ tests:
         values: 0x10 1x10 0x10
       - series: 'scoutfs_mount_trouble{trouble="lost_changes", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10 0x10
+      - series: 'scoutfs_mount_trouble{trouble="restarted", mountpoint="/mnt/a", instance="a:1"}'
+        values: 0x10 1x10 0x10
+      - series: 'scoutfs_mount_given_up{mount="f.1.r.2", instance="a:1"}'
+        values: 0x10 1x10 0x10
       - series: 'scoutfs_mount_trouble{trouble="forced_down", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10 0x10
     alert_rule_test:
@@ -374,6 +378,24 @@ tests:
               description: "Compare the file with a copy or write it anew ('scoutfs ino-path INODE -p DIR' shows its name); keep the log. This is shown until the volume is mounted again."
       - alertname: ScoutfsLostChanges
         eval_time: 1m40s
+      - alertname: ScoutfsDaemonRestarted
+        eval_time: 40s
+      - alertname: ScoutfsDaemonRestarted
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, trouble: restarted, mountpoint: /mnt/a, instance: "a:1"}
+            exp_annotations:
+              summary: "/mnt/a on a:1: the daemon has died in the last ten minutes, and a new one serves the mount"
+              description: "Read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look for programs that have failed."
+      - alertname: ScoutfsDaemonGivenUp
+        eval_time: 40s
+      - alertname: ScoutfsDaemonGivenUp
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, mount: f.1.r.2, instance: "a:1"}
+            exp_annotations:
+              summary: "f.1.r.2 on a:1: the daemon has died and gets no successor"
+              description: "Read the mount's log, see to the reason, then unmount and mount again."
       - alertname: ScoutfsMountForcedDown
         eval_time: 40s
       - alertname: ScoutfsMountForcedDown

@@ -21,6 +21,14 @@ groups:
           summary: "{{ $labels.mount }} on {{ $labels.instance }}: the daemon does not answer"
           description: "If it has died, unmount and mount again; if it hangs, look for a device that does not answer."
 
+      - alert: ScoutfsDaemonGivenUp
+        expr: scoutfs_mount_given_up == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }} on {{ $labels.instance }}: the daemon has died and gets no successor"
+          description: "Read the mount's log, see to the reason, then unmount and mount again."
+
       # What the daemon of a mount reports by itself; 'scoutfs status' has the reason. It takes each back once nothing has to be done any more.
       - alert: ScoutfsDataDeviceFails
         expr: scoutfs_mount_trouble{trouble="data_device"} == 1
@@ -71,6 +79,14 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs got input/output errors in the last ten minutes"
           description: "See to what the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has earlier errors."
+
+      - alert: ScoutfsDaemonRestarted
+        expr: scoutfs_mount_trouble{trouble="restarted"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: the daemon has died in the last ten minutes, and a new one serves the mount"
+          description: "Read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look for programs that have failed."
 
       - alert: ScoutfsLostChanges
         expr: scoutfs_mount_trouble{trouble="lost_changes"} == 1

@@ -14,6 +14,7 @@ import org.scoutfs.app.man.CompletionCommand;
 import org.scoutfs.app.man.ManPageCommand;
 import org.scoutfs.app.metrics.MetricsCommand;
 import org.scoutfs.app.mount.MountCommand;
+import org.scoutfs.app.mount.RestartCommand;
 import org.scoutfs.app.mount.UmountCommand;
 import org.scoutfs.app.mounted.AttributeCommands;
 import org.scoutfs.app.mounted.ContentsCommands;
@@ -44,6 +45,7 @@ enum CommandTable {
     MKFS(Group.CORE, "mkfs", MkfsCommand.class),
     MOUNT(Group.CORE, "mount", MountCommand.class),
     UMOUNT(Group.CORE, "umount", UmountCommand.class),
+    RESTART(Group.CORE, "restart", RestartCommand.class),
     DF(Group.CORE, "df", VolumeCommands.Df.class),
     STATUS(Group.CORE, "status", StatusCommand.class),
     MOUNTS(Group.CORE, "mounts", MountsCommand.class),

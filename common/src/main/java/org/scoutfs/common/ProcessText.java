@@ -59,6 +59,11 @@ public final class ProcessText {
         return words(Path.of("/proc", Long.toString(pid), "cmdline"));
     }
 
+    /** The variables with which a process was started, each as {@code NAME=VALUE}; none if it has ended. */
+    public static List<String> environment(long pid) {
+        return words(Path.of("/proc", Long.toString(pid), "environ"));
+    }
+
     /** Each ends with a NUL. None where there is no /proc. */
     private static List<String> words(Path file) {
         byte[] bytes;
@@ -144,7 +149,7 @@ public final class ProcessText {
     }
 
     /** Each byte as printf(1) takes it. */
-    private static String octal(String text) {
+    public static String octal(String text) {
         StringBuilder octal = new StringBuilder();
         for (byte b : NameText.encode(text)) {
             octal.append('\\').append(Integer.toOctalString(0x200 | b & 0xff).substring(1));

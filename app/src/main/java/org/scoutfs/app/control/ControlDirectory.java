@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.mounts.ControlSource;
+import org.scoutfs.common.mounts.DeadMounts;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Reason;
@@ -77,6 +78,7 @@ public final class ControlDirectory implements AutoCloseable {
         Path directory = run.resolve(ident);
         try {
             makeRun(run);
+            DeadMounts.removeOfPredecessor(directory);
             RunDirectory.removeStale(run);
             ends.addFirst(RunDirectory.make(directory)::close);
             mount(directory, source, tree, host);

@@ -36,7 +36,9 @@ final class ClusterDemo extends Demo {
     private static final long WARM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long SERVICE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final String HEARTBEAT = ",quorum_heartbeat_timeout_ms=2000";
+
+    /** The killed leader stays dead, as if its host had failed. */
+    private static final String OPTIONS = ",quorum_heartbeat_timeout_ms=2000,norestart";
 
     private final Thread player = Thread.currentThread();
     private final List<DemoMount> mounts = new ArrayList<>();
@@ -45,7 +47,7 @@ final class ClusterDemo extends Demo {
     ClusterDemo(PrintWriter out, HostClock clock, DemoFiles files, int count) {
         super(out, clock, files);
         for (int slot = 0; slot < count; slot++) {
-            mounts.add(new DemoMount(files, "m" + slot, files.mountOptions(slot) + HEARTBEAT));
+            mounts.add(new DemoMount(files, "m" + slot, files.mountOptions(slot) + OPTIONS));
         }
         new Random(1).nextBytes(contents);
     }

@@ -20,6 +20,12 @@ public enum Alert {
             "if it has died, unmount and mount again; if it hangs, look for a device that does not answer",
             "Programs in the mount wait or get errors. 'scoutfs mounts' names the directory. The alert ends when the"
                     + " mount was taken away."),
+    DAEMON_GIVEN_UP(
+            Severity.CRITICAL,
+            "the daemon has died and gets no successor",
+            "read the mount's log, see to the reason, then unmount and mount again",
+            "It has died three times in a minute, or the cluster may have fenced it. 'scoutfs status' has the reason."
+                    + " The alert ends when the mount was taken away."),
     NO_LEADER(
             Severity.CRITICAL,
             "no leader: changes, syncs and new mounts wait",
@@ -132,6 +138,12 @@ public enum Alert {
             "Programs can use the mount. Another mount has the same quorum slot, or its part of the metadata device or"
                 + " its port failed: 'scoutfs status' on that host says which. Until it is mounted again it counts as"
                 + " missing."),
+    DAEMON_RESTARTED(
+            Severity.WARNING,
+            "the daemon has died in the last ten minutes, and a new one serves the mount",
+            "read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look"
+                    + " for programs that have failed",
+            "'scoutfs status' says how many files have lost changes."),
     INPUT_OUTPUT_ERRORS(
             Severity.WARNING,
             "programs got input/output errors in the last ten minutes{}",

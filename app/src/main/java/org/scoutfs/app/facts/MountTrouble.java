@@ -11,6 +11,9 @@ final class MountTrouble {
     static Problem silent(MountFacts mount) {
         String directory = mount.mountPoint();
         Problem usual = Alert.MOUNT_DOWN.problem(directory.isEmpty() ? mount.ident() : directory, "");
+        if (!mount.whyGivenUp().isEmpty()) {
+            return Alert.DAEMON_GIVEN_UP.problem(usual.where(), mount.whyGivenUp());
+        }
         return !mount.isDead()
                 ? usual
                 : new Problem(

@@ -119,6 +119,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case FENCING -> Alert.FENCING_FAILS.problem(where, reason);
             case INPUT_OUTPUT_ERROR -> Alert.INPUT_OUTPUT_ERRORS.problem(where, reason, ", the last one");
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
+            case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
     }

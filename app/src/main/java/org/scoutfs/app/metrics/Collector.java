@@ -51,6 +51,10 @@ final class Collector {
         Set<String> volumes = new HashSet<>();
         for (MountFacts mount : mounts) {
             samples.add(Metric.MOUNT_UP, Labels.NONE.with("mount", mount.ident()), mount.isUp());
+            samples.add(
+                    Metric.MOUNT_GIVEN_UP,
+                    Labels.NONE.with("mount", mount.ident()),
+                    !mount.whyGivenUp().isEmpty());
             if (mount.isUp()) {
                 MountMetrics.add(mount, samples);
             }

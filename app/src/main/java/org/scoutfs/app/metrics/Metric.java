@@ -13,6 +13,7 @@ import org.scoutfs.host.WaitCause;
  */
 public enum Metric {
     MOUNT_UP(Type.GAUGE, "mount_up", "Whether the daemon of a mount answers."),
+    MOUNT_GIVEN_UP(Type.GAUGE, "mount_given_up", "Whether the daemon of a mount has died and gets no successor."),
     MOUNT(Type.INFO, "mount", "What a mount is.", "rid, metadata_device, format_version, version"),
     MOUNT_AGE(Type.GAUGE, "mount_age_seconds", "Time since the volume was mounted."),
 
@@ -189,7 +190,7 @@ public enum Metric {
 
     /** Labels that say which mount, volume, scrub or store the number is about. */
     public String subject() {
-        if (this == MOUNT_UP) {
+        if (this == MOUNT_UP || this == MOUNT_GIVEN_UP) {
             return "mount";
         }
         if (family.startsWith("scoutfs_archive")) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import org.scoutfs.common.log.KernelLog;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.MountOption;
@@ -41,7 +41,12 @@ final class DaemonFlags {
      * directory where they may write: a crash is told in the log.
      */
     static List<String> forDaemon(Path logFile, MountOptions options) {
-        String collector = Objects.requireNonNullElse(System.getenv("SCOUTFS_DAEMON_GC"), "Serial");
+        return forDaemon(logFile, options, System.getenv());
+    }
+
+    /** @param environment has the two variables, if they are set */
+    static List<String> forDaemon(Path logFile, MountOptions options, Map<String, String> environment) {
+        String collector = environment.getOrDefault("SCOUTFS_DAEMON_GC", "Serial");
         List<String> flags = new ArrayList<>(List.of(
                 "-XX:+Use" + collector + "GC",
                 "-Xmx" + (heapBytes(options) >> 20) + "m",
@@ -61,7 +66,7 @@ final class DaemonFlags {
                     "-XX:HeapDumpPath=" + NameText.of(logFile.resolveSibling("").toAbsolutePath()));
         }
         addArchive(flags);
-        String more = System.getenv("SCOUTFS_DAEMON_JAVA_OPTS");
+        String more = environment.get("SCOUTFS_DAEMON_JAVA_OPTS");
         if (more != null && !more.isBlank()) {
             flags.addAll(Arrays.asList(more.trim().split("\\s+")));
         }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -117,14 +118,22 @@ public final class DaemonLauncher {
         }
     }
 
-    private static Process start(MountWords words, Path data, Path directory, Path logFile) throws FsException {
+    /** The command line of a daemon of this release. */
+    static List<String> command(
+            MountWords words, Path data, Path directory, Path logFile, Map<String, String> environment)
+            throws FsException {
         List<String> command = new ArrayList<>();
-        // In our process group until it has mounted: of an automount's users, that is the only one that the kernel lets
-        // pass.
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(DaemonFlags.forDaemon(logFile, MountOptions.parse(words.options())));
+        command.addAll(DaemonFlags.forDaemon(logFile, MountOptions.parse(words.options()), environment));
         command.addAll(List.of("-cp", ClassPath.ofCommand()));
         command.addAll(MountDaemon.commandLine(words, data, directory));
+        return command;
+    }
+
+    private static Process start(MountWords words, Path data, Path directory, Path logFile) throws FsException {
+        // In our process group until it has mounted: of an automount's users, that is the only one that the kernel lets
+        // pass.
+        List<String> command = command(words, data, directory, logFile, System.getenv());
         String log = NameText.of(logFile);
         if (NameText.isAscii(log)) {
             return start(command, new File(log));

@@ -152,7 +152,7 @@ public final class MountCommand extends CommandWithHelp implements Callable<Inte
     /** In the foreground it returns when the mount has ended. */
     private void mount(MountWords words, MountOptions options, DeviceTurn turn) throws FsException {
         if (foreground) {
-            new MountDaemon(options, words, dataPath, directory, reason -> {}).run(line -> {
+            new MountDaemon(options, words, dataPath, directory, reason -> {}).run(null, line -> {
                 turn.close();
                 out().println(line);
             });

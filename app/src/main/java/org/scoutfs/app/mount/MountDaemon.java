@@ -1,10 +1,7 @@
 package org.scoutfs.app.mount;
 
-import java.io.FileDescriptor;
-import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -13,14 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.ControlDirectory;
 import org.scoutfs.app.control.FenceDirectory;
-import org.scoutfs.common.ProcessText;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.device.FileDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -28,50 +22,38 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.fuse.CacheMode;
 import org.scoutfs.fuse.FuseMount;
 import org.scoutfs.fuse.FuseOptions;
-import org.scoutfs.fuse.SessionEnd;
+import org.scoutfs.fuse.Lasting;
 import org.scoutfs.fuse.Transport;
 import org.scoutfs.fuse.mount.DeviceHeldException;
 import org.scoutfs.fuse.mount.DeviceMountedException;
+import org.scoutfs.fuse.mount.KernelMount;
+import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.MountIdent;
-import org.scoutfs.libc.CFunction;
+import org.scoutfs.ledger.Ledger;
+import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOption;
 import org.scoutfs.mount.MountOptions;
 
-/**
- * One mount from start to end: volume, FUSE, control directory. The process that runs it never touches the mount.
- *
- * <p>The order at the end is that of an unmount by umount(8): the kernel's last request arrives, the mount leaves the
- * cluster, the request is answered. A signal does the same by unmounting first.
- */
+/** One mount from start to end: volume, FUSE, control directory. The process that runs it never touches the mount. */
 final class MountDaemon {
     private static final System.Logger LOG = System.getLogger(MountDaemon.class.getName());
 
     /** What log lines have before the volume is known. */
-    private static final String NO_VOLUME_YET = "f.000000.r.000000";
-
-    /** How long a mount that was given up may take to leave the cluster. */
-    private static final long WITHDRAW_SECONDS = 20;
+    static final String NO_VOLUME_YET = "f.000000.r.000000";
 
     /**
-     * How long an unmount on a signal may take: enough for another leader to be elected and to fence the one before.
-     * systemd kills what has not ended after 90 s.
+     * How long the unmount of a mount that was never ready may take: so short that a command which gives up sees its
+     * end.
      */
-    private static final long SIGNAL_SECONDS = Math.max(1, Long.getLong("scoutfs.signal_seconds", 60));
-
-    /** The same for one that nobody could use yet. Less, so that a command which gives up sees its end. */
     private static final long GIVE_UP_NANOS = 10_000_000_000L;
 
     /** A busy machine may take some seconds until its devices are open. */
     private static final long DEVICES_NANOS = 8_000_000_000L;
 
-    /** How long the end takes at most when nothing is waited for any more, but for a device that does not answer. */
-    private static final long FORCED_SECONDS = 10;
-
-    /** What was not synced may be lost at umount -f, but need not be if there is a leader. */
-    private static final long ABORTED_NANOS = 5_000_000_000L;
+    private static final long LOOK_NANOS = 200_000_000;
 
     private final MountOptions options;
     private final MountWords words;
@@ -80,16 +62,8 @@ final class MountDaemon {
     private final Consumer<String> waits;
     private final MountStart start = new MountStart();
     private final long startedNanos = System.nanoTime();
-    private final CountDownLatch ended = new CountDownLatch(1);
     private final FenceDirectory fences = new FenceDirectory();
-    private volatile String ident = NO_VOLUME_YET;
-    private volatile boolean signalled;
-
-    /** From before it joins the cluster on. */
-    private volatile @Nullable Mount begun;
-
-    private volatile @Nullable FuseMount fuse;
-    private volatile @Nullable ControlDirectory control;
+    private final MountEnding ending;
 
     /** @param waits is told what the mount waits for before it is ready, a phrase; empty if that is nothing unusual */
     MountDaemon(MountOptions options, MountWords words, Path dataPath, Path directory, Consumer<String> waits) {
@@ -98,6 +72,7 @@ final class MountDaemon {
         this.dataPath = dataPath;
         this.directory = directory;
         this.waits = waits;
+        this.ending = new MountEnding(start, directory);
     }
 
     /**
@@ -108,74 +83,34 @@ final class MountDaemon {
         return List.of(MountDaemon.class.getName(), "-o", words.text(), NameText.of(data), NameText.of(directory));
     }
 
-    /** Tells the command that started this process how it went; its end of the pipe is standard output. */
     public static void main(String[] args) {
-        PrintWriter pipe = new PrintWriter(ByteText.writer(new FileOutputStream(FileDescriptor.out)), true);
-        try {
-            String[] given = ProcessText.arguments(args);
-            MountWords words = MountWords.split(List.of(given[1]));
-            MountOptions options = MountOptions.parse(words.options());
-            MemoryPressure.prepare();
-            MountCaller.watch(new FileInputStream(FileDescriptor.in), () -> System.exit(1));
-            Consumer<String> waits = reason -> pipe.println(DaemonLauncher.WAITS + reason);
-            new MountDaemon(options, words, NameText.path(given[2]), NameText.path(given[3]), waits).run(line -> {
-                leaveSession();
-                pipe.println(DaemonLauncher.READY + line);
-                pipe.close();
-            });
-        } catch (FsException e) {
-            fail(pipe, e);
-        } catch (RuntimeException | Error e) {
-            fail(pipe, new FsException(Errno.EIO, "the daemon failed: " + Reason.of(e), e));
-        }
-    }
-
-    /** From here on no terminal's hangup or interrupt reaches this process. */
-    private static void leaveSession() {
-        long session = CFunction.ofInt("setsid").call(0);
-        if (session < 0) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "no session of its own, the daemon ends with the terminal: {0}",
-                    Errno.of((int) -session).text());
-        }
+        DaemonProcess.run(args);
     }
 
     /**
-     * Ends the process, whatever threads are left: the command waits for the end of the pipe. Not by
-     * {@link System#exit}: if there is no archive of parsed classes yet the JVM would write one first, and with the few
-     * that a failed mount needs all later daemons would start slowly.
+     * Mounts, gives {@code ready} a line when the mount answers, serves until the unmount, leaves the cluster.
+     *
+     * @param file null if the mount is to end with this process
      */
-    private static void fail(PrintWriter pipe, FsException e) {
-        MountIdent.run(NO_VOLUME_YET, () -> LOG.log(System.Logger.Level.ERROR, e.getMessage(), defect(e)));
-        String oneLine = String.valueOf(e.getMessage()).replace('\n', ' ');
-        pipe.println(DaemonLauncher.FAILED + e.errno().number() + " " + oneLine);
-        try {
-            CFunction.ofInt("_exit").call(1);
-        } finally {
-            System.exit(1);
-        }
-    }
-
-    /** What a developer has to look at with its stack trace; null if the message is for an administrator. */
-    private static @Nullable Throwable defect(FsException e) {
-        return e.getCause() instanceof RuntimeException || e.getCause() instanceof Error ? e : null;
-    }
-
-    /** Mounts, gives {@code ready} a line when the mount answers, serves until the unmount, leaves the cluster. */
-    void run(Consumer<String> ready) throws FsException {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> MountIdent.run(ident, this::endNow), "scoutfs-signal"));
-        Path meta = NameText.path(Objects.requireNonNull(options.metadevPath()));
+    void run(@Nullable LedgerFile file, Consumer<String> ready) throws FsException {
+        ending.onSignals();
+        Ledger ledger = file == null ? null : Ledger.create(file);
         try (Host host = Host.system();
                 MountWait wait = new MountWait(host, this::waitsFor, waits)) {
             tryOut();
-            Mount mount = open(host, meta);
-            ident = mount.ident();
-            MountIdent.call(ident, () -> {
+            Mount mount;
+            try (EarlyControl early = earlyControl(host)) {
+                mount = open(host, early, ledger, made -> {});
+            }
+            MountIdent.call(mount.ident(), () -> {
                 try {
-                    serve(host, mount, line -> {
+                    start.joined();
+                    FuseMount mounted = mountFuse(host, mount, ledger);
+                    serve(host, mount, mounted, estate(mount, mounted, file, ledger), () -> {}, () -> {
                         wait.end();
-                        ready.accept(line);
+                        LOG.log(System.Logger.Level.INFO, "mounted on {0}", NameText.of(directory));
+                        ready.accept("mounted " + NameText.of(dataPath) + " on " + NameText.of(directory) + " ("
+                                + mount.ident() + ")");
                     });
                 } finally {
                     leave(mount);
@@ -183,8 +118,31 @@ final class MountDaemon {
                 return mount;
             });
         } finally {
-            ended.countDown();
+            ending.over();
         }
+    }
+
+    private static Keeper.@Nullable Estate estate(
+            Mount mount, FuseMount mounted, @Nullable LedgerFile file, @Nullable Ledger ledger) {
+        Succession succession = mounted.succession();
+        if (file == null || ledger == null || succession == null || !(mount.metaDevice() instanceof FileDevice meta)) {
+            return null;
+        }
+        file.take(LedgerFile.Role.DAEMON);
+        ledger.set(Ledger.Word.PID, ProcessHandle.current().pid());
+        return new Keeper.Estate(new Heirlooms(mounted.descriptor(), file, meta.descriptor()), ledger, succession);
+    }
+
+    MountOptions options() {
+        return options;
+    }
+
+    Path metaPath() {
+        return NameText.path(Objects.requireNonNull(options.metadevPath()));
+    }
+
+    EarlyControl earlyControl(Host host) {
+        return new EarlyControl(fences, directory, NameText.of(metaPath()), host);
     }
 
     /** Before the cluster counts on this host: a member of the quorum cannot always leave when it likes. */
@@ -197,7 +155,7 @@ final class MountDaemon {
     }
 
     private String waitsFor() {
-        Mount mount = begun;
+        Mount mount = ending.mount();
         if (mount == null) {
             return System.nanoTime() - startedNanos < DEVICES_NANOS
                     ? ""
@@ -223,156 +181,145 @@ final class MountDaemon {
                 : new FsException(Errno.EIO, "cannot mount on '" + NameText.of(directory) + "': " + Reason.of(e), e);
     }
 
-    private Mount open(Host host, Path meta) throws FsException {
-        try (EarlyControl early = new EarlyControl(fences, directory, NameText.of(meta), host)) {
-            return MountIdent.call(
-                    NO_VOLUME_YET,
-                    () -> Mount.open(host, meta, dataPath, options, early, MountDaemon::isLocal, mount -> {
-                        begun = mount;
-                        early.made(mount);
-                    }));
-        }
+    /**
+     * Joins the cluster.
+     *
+     * @param made is given the mount before
+     */
+    Mount open(Host host, EarlyControl early, @Nullable Ledger ledger, Consumer<Mount> made) throws FsException {
+        Consumer<Mount> begins = mount -> {
+            ending.begins(mount);
+            made.accept(mount);
+            early.made(mount);
+        };
+        Mount mount = MountIdent.call(
+                NO_VOLUME_YET,
+                () -> Mount.open(host, metaPath(), dataPath, options, early, MountDaemon::isLocal, begins, ledger));
+        ending.joined();
+        return mount;
     }
 
     /** A thread that only reports on the mount has failed: the host below has logged it, and the mount goes on. */
     private static void ignore(Thread thread, Throwable failure) {}
 
-    private void serve(Host machine, Mount mount, Consumer<String> ready) throws FsException {
-        start.joined();
-        Host host = machine.watchedBy((thread, failure) -> mount.failAfter(failure), mount.ident());
-        Host reporting = machine.watchedBy(MountDaemon::ignore, mount.ident());
-        try (Guardian guardian = Guardian.start();
-                FuseMount mounted = FuseMount.mount(
-                        mount.vfs(),
-                        directory,
-                        fuseOptions(mount.dataDevice().isBlockSpecial()),
-                        new SessionEnd() {
-                            @Override
-                            public void ended(boolean orderly) {
-                                end(mount, orderly);
-                            }
-
-                            @Override
-                            public void failed(Throwable failure) {
-                                mount.failAfter(failure);
-                            }
-                        },
-                        host,
-                        mount.counters());
-                ControlDirectory published = ControlDirectory.publish(
-                        mount,
-                        mounted.mountPoint(),
-                        mounted,
-                        Objects.requireNonNull(options.metadevPath()),
-                        fences,
-                        reporting)) {
-            guardian.watch(mounted.connection());
-            for (long connection : published.connections()) {
-                guardian.watch(connection);
-            }
+    private FuseMount mountFuse(Host machine, Mount mount, @Nullable Ledger ledger) throws FsException {
+        try {
+            FuseMount mounted = FuseMount.mount(
+                    mount.vfs(),
+                    directory,
+                    fuseOptions(mount.dataDevice().isBlockSpecial()),
+                    ledger == null ? null : new Lasting(ledger, options.closeErrors()),
+                    ending.of(mount),
+                    watched(machine, mount),
+                    mount.counters());
             mounted.warnOfRequestTimeout();
+            return mounted;
+        } catch (IOException e) {
+            throw refused(e);
+        }
+    }
+
+    /** As {@link FuseMount#inherit}. */
+    FuseMount inherit(Host machine, Mount mount, KernelMount kernel, Ledger ledger, long sinceNanos) {
+        try {
+            return FuseMount.inherit(
+                    kernel,
+                    mount.vfs(),
+                    Objects.requireNonNull(kernel.entry()).directory(),
+                    fuseOptions(kernel.isBlockDevice()),
+                    new Lasting(ledger, options.closeErrors()),
+                    sinceNanos,
+                    ending.of(mount),
+                    watched(machine, mount),
+                    mount.counters());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Host watched(Host machine, Mount mount) {
+        return machine.watchedBy((thread, failure) -> mount.failAfter(failure), mount.ident());
+    }
+
+    /**
+     * Returns when the mount has ended.
+     *
+     * @param estate null if it ends with this process
+     * @param guarded is run as soon as this daemon has a guardian
+     * @param ready is run when the mount has its control directory too
+     */
+    void serve(
+            Host machine,
+            Mount mount,
+            FuseMount mounted,
+            Keeper.@Nullable Estate estate,
+            Runnable guarded,
+            Runnable ready)
+            throws FsException {
+        boolean successor = estate != null && estate.ledger().isInherited();
+        try (Keeper kept = keep(mount, mounted, estate, successor);
+                mounted) {
+            ending.serves(mounted, kept);
             mounted.logSlowOperations(() -> options.get(MountOption.SLOW_OPERATION_MS));
             if (mount.exclusive()) {
                 // The kernel may keep what it has read for as long as nobody else can change it: no longer.
                 mount.whenForced(mounted::force);
             }
-            fuse = mounted;
-            control = published;
-            // An earlier process had the same number, perhaps.
-            DaemonEnd.takeLost(ProcessHandle.current().pid());
-            start.ready();
-            published.setState(ControlDirectory.State.READY);
-            LOG.log(System.Logger.Level.INFO, "mounted on {0}", NameText.of(directory));
-            ready.accept(
-                    "mounted " + NameText.of(dataPath) + " on " + NameText.of(directory) + " (" + mount.ident() + ")");
-            mounted.awaitUnmounted();
-            mounted.removeRemains();
+            guarded.run();
+            show(machine, mount, mounted, kept, () -> {
+                if (successor) {
+                    ending.onSignals();
+                }
+                ready.run();
+            });
         } catch (IOException e) {
             throw refused(e);
         } catch (InterruptedException e) {
             throw new FsException(Errno.EINTR, "interrupted while mounted", e);
-        }
-    }
-
-    /** The kernel has let go of the mount; with a block device umount(8) waits until this returns. */
-    private void end(Mount mount, boolean orderly) {
-        ControlDirectory published = control;
-        if (published != null) {
-            published.setState(ControlDirectory.State.UNMOUNTING);
-        }
-        try {
-            if (orderly || signalled) {
-                mount.close();
-            } else {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "the mount was ended by force: by ''umount -f'', or its FUSE connection was aborted{0}",
-                        timeout());
-                mount.close(ABORTED_NANOS);
+        } finally {
+            if (successor) {
+                ending.over();
             }
-        } catch (FsException e) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "the unmount failed, what was not synced may be lost: {0}",
-                    Reason.of(e));
-            DaemonEnd.tellLost(Reason.of(e));
         }
     }
 
-    /** The kernel does not say that it was this. */
-    private String timeout() {
-        FuseMount mounted = fuse;
-        int seconds = mounted == null ? 0 : mounted.requestTimeoutSeconds();
-        return seconds == 0
-                ? ""
-                : ", or a request was not answered within " + seconds + " s, after which the kernel does so: set the"
-                        + " sysctls fs.fuse.max_request_timeout and fs.fuse.default_request_timeout to 0";
-    }
-
-    /** A shutdown hook, after a signal or because nobody waits for this mount: when it returns the process ends. */
-    private void endNow() {
+    /** A successor that fails here leaves the mount to the next one. */
+    private static Keeper keep(Mount mount, FuseMount mounted, Keeper.@Nullable Estate estate, boolean successor)
+            throws IOException {
         try {
-            if (!start.withdraw()) {
-                unmountOnSignal();
-            } else if (ended.await(WITHDRAW_SECONDS, TimeUnit.SECONDS)) {
-                start.awaitLastWord();
-            } else {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "ends without having left the cluster, which will fence this mount");
+            return new Keeper(mount, mounted, estate);
+        } catch (IOException e) {
+            if (!successor) {
+                mounted.close();
             }
-        } catch (InterruptedException e) {
-            LOG.log(System.Logger.Level.WARNING, "interrupted before the mount had left the cluster");
+            throw e;
         }
     }
 
-    private void unmountOnSignal() throws InterruptedException {
-        FuseMount mounted = fuse;
-        Mount mount = begun;
-        if (mounted == null || mount == null || ended.getCount() == 0) {
-            return;
-        }
-        signalled = true;
-        LOG.log(System.Logger.Level.INFO, "unmounting {0} on a signal", NameText.of(directory));
-        Thread.ofPlatform().daemon().name("scoutfs-unmount").start(() -> MountIdent.run(ident, mounted::close));
-        if (ended.await(SIGNAL_SECONDS, TimeUnit.SECONDS)) {
-            return;
-        }
-        String reason = mount.closeWaitsFor();
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "this mount has not left the cluster within {0} s and ends as if it had been killed: changes that were"
-                        + " not synced may be lost, and the cluster fences it{1}",
-                SIGNAL_SECONDS,
-                reason.isEmpty() ? "" : ". It waited for " + reason);
-        mount.forceUnmount();
-        mounted.force();
-        if (!ended.await(FORCED_SECONDS, TimeUnit.SECONDS)) {
-            LOG.log(System.Logger.Level.WARNING, "a device does not answer; the process ends without having closed it");
+    private void show(Host machine, Mount mount, FuseMount mounted, Keeper kept, Runnable ready)
+            throws FsException, InterruptedException {
+        try (ControlDirectory published = ControlDirectory.publish(
+                mount,
+                mounted.mountPoint(),
+                mounted,
+                Objects.requireNonNull(options.metadevPath()),
+                fences,
+                machine.watchedBy(MountDaemon::ignore, mount.ident()))) {
+            published.connections().forEach(kept::watch);
+            ending.shows(published);
+            // An earlier process had the same number, perhaps.
+            DaemonEnd.takeLost(ProcessHandle.current().pid());
+            start.ready();
+            published.setState(ControlDirectory.State.READY);
+            ready.run();
+            while (!mounted.awaitUnmounted(LOOK_NANOS)) {
+                kept.look();
+            }
+            mounted.removeRemains();
         }
     }
 
-    private FuseOptions fuseOptions(boolean blockDevice) {
+    FuseOptions fuseOptions(boolean blockDevice) {
         return FuseOptions.of(NameText.of(dataPath.toAbsolutePath()))
                 .withBlockDevice(blockDevice)
                 .withCacheMode(CacheMode.valueOf(options.kernelCache().toUpperCase(Locale.ROOT)))

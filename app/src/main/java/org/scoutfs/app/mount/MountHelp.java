@@ -39,6 +39,9 @@ public final class MountHelp {
         all.add(new Entry("noacl", "", "", "Do not check them, and do not let them be read or set.", false));
         all.add(new Entry("exclusive", "", "", "Let no other mount use the volume while this one lives.", false));
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
+        all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));
+        all.add(new Entry(
+                "close_errors", "", "", "Let close tell of changes lost with a daemon. Closes get slower.", false));
         for (MountOption option : MountOption.values()) {
             if (option != MountOption.QUORUM_SLOT_NR) {
                 all.add(number(option));

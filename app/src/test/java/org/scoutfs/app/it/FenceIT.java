@@ -110,7 +110,7 @@ class FenceIT {
             agent.destroyForcibly().waitFor();
         }
         for (Member member : members) {
-            member.daemon().destroyForcibly();
+            Programs.run(60, List.of(StorageNetwork.script("fence-local").toString(), member.rid(), "127.0.0.1"));
             ProcessEnd.await(member.daemon(), 10);
             for (Path mount : List.of(member.directory(), MountFacts.RUN.resolve(member.ident()))) {
                 Programs.run(10, List.of("umount", "-i", "-l", mount.toString()));

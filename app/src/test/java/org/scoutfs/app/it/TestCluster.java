@@ -99,10 +99,10 @@ final class TestCluster implements AutoCloseable {
         return directory.resolve("daemon" + i + ".log");
     }
 
-    /** Starts a daemon and waits until the mount answers. */
+    /** Starts a daemon and waits until the mount answers. The mount ends with that daemon. */
     void mount(int i) throws FsException, IOException {
         Files.createDirectories(mountPoint(i));
-        String options = "metadev_path=" + volume.meta() + (i < members ? ",quorum_slot_nr=" + i : "")
+        String options = "norestart,metadev_path=" + volume.meta() + (i < members ? ",quorum_slot_nr=" + i : "")
                 + (moreOptions.get(i).isEmpty() ? "" : "," + moreOptions.get(i));
         DaemonLauncher.launch(options, volume.data(), mountPoint(i), log(i));
         ProcessHandle daemon = LocalMounts.daemonOf(mountPoint(i));

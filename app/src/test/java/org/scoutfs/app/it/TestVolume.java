@@ -79,8 +79,13 @@ final class TestVolume implements AutoCloseable {
         return running;
     }
 
-    /** Starts a daemon and waits until the mount answers. */
+    /** Starts a daemon and waits until the mount answers. The mount ends with that daemon. */
     void mount(String moreOptions) throws FsException, IOException {
+        mountLasting(moreOptions.isEmpty() ? "norestart" : "norestart," + moreOptions);
+    }
+
+    /** As users do: a daemon that dies gets a successor. */
+    void mountLasting(String moreOptions) throws FsException, IOException {
         String options =
                 "metadev_path=" + meta() + ",quorum_slot_nr=0" + (moreOptions.isEmpty() ? "" : "," + moreOptions);
         DaemonLauncher.launch(options, data(), mountPoint, log());

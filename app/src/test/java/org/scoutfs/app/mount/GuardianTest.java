@@ -6,12 +6,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files stand in for what the kernel shows of FUSE connections. */
 class GuardianTest {
@@ -35,7 +39,7 @@ class GuardianTest {
         AtomicReference<Guardian> started = new AtomicReference<>();
         Thread daemon = Thread.ofPlatform().start(() -> started.set(watching()));
         daemon.join();
-        assertThat(started.get().shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        awaitEnd(started.get());
         assertThat(abort).hasContent("1");
     }
 
@@ -49,9 +53,9 @@ class GuardianTest {
         Process parent = new ProcessBuilder("sh", "-c", "read end & echo $!; exec sleep 1000").start();
         try {
             long daemon = Long.parseLong(parent.inputReader().readLine());
-            Guardian guardian = Guardian.startLooking(connections, daemon);
+            Guardian guardian = Guardian.startLooking(connections, List.of(), daemon);
             guardian.watch(53);
-            assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+            awaitEnd(guardian);
             assertThat(abort).hasContent("1");
         } finally {
             parent.destroyForcibly();
@@ -61,19 +65,19 @@ class GuardianTest {
     @Test
     void whoOnlyLooksHearsOfAnOrderlyEndToo() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "needs bash");
-        Guardian guardian =
-                Guardian.startLooking(connections, ProcessHandle.current().pid());
+        Guardian guardian = Guardian.startLooking(
+                connections, List.of(), ProcessHandle.current().pid());
         guardian.watch(53);
         guardian.close();
-        assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        awaitEnd(guardian);
         assertThat(abort).isEmptyFile();
     }
 
     @Test
     void daemonEndsWithoutAWord() throws Exception {
         Guardian guardian = watching();
-        guardian.shell().getOutputStream().close();
-        assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        guardian.shell().closeInput();
+        awaitEnd(guardian);
         assertThat(abort).hasContent("1");
     }
 
@@ -81,7 +85,7 @@ class GuardianTest {
     void daemonEndsInOrder() throws Exception {
         Guardian guardian = watching();
         guardian.close();
-        assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        awaitEnd(guardian);
         assertThat(abort).isEmptyFile();
     }
 
@@ -90,8 +94,8 @@ class GuardianTest {
         Guardian guardian = watching();
         Files.move(abort, connections.resolve("the one before"));
         Files.createFile(abort);
-        guardian.shell().getOutputStream().close();
-        assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        guardian.shell().closeInput();
+        awaitEnd(guardian);
         assertThat(abort).isEmptyFile();
     }
 
@@ -108,15 +112,62 @@ class GuardianTest {
                     .start()
                     .waitFor();
         }
-        guardian.shell().getOutputStream().close();
-        assertThat(guardian.shell().waitFor(END_SECONDS, TimeUnit.SECONDS)).isTrue();
+        guardian.shell().closeInput();
+        awaitEnd(guardian);
         assertThat(abort).hasContent("1");
         assertThat(other).hasContent("1");
     }
 
+    @Test
+    void nextDaemonGetsItsWordsAsTheyAre() throws Exception {
+        Path said = connections.resolve("said");
+        String word = "it's \"$HOME\" %s \\n\n*";
+        Guardian guardian = watching();
+        guardian.setNext(List.of("/bin/sh", "-c", "printf %s \"$1\" > \"$0\"", said.toString(), word));
+
+        guardian.shell().closeInput();
+
+        awaitEnd(guardian);
+        assertThat(said).content().isEqualTo(word);
+        assertThat(abort).isEmptyFile();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, xxx", "75, x"})
+    void mountEndsIfNoNextDaemonTakesIt(int status, String attempts) throws Exception {
+        Path tried = connections.resolve("tried");
+        Guardian guardian = watching();
+        guardian.setNext(List.of("/bin/sh", "-c", "printf x >> \"$0\"; exit " + status, tried.toString()));
+
+        guardian.shell().closeInput();
+
+        awaitEnd(guardian);
+        assertThat(tried).hasContent(attempts);
+        assertThat(abort).hasContent("1");
+    }
+
+    @Test
+    void fencedMountGetsNoNextDaemon() throws Exception {
+        Path started = connections.resolve("started");
+        Guardian guardian = watching();
+        guardian.setNext(List.of("/bin/sh", "-c", ": > \"$0\"", started.toString()));
+
+        new ProcessBuilder("kill", "-USR2", Long.toString(guardian.pid()))
+                .start()
+                .waitFor();
+
+        awaitEnd(guardian);
+        assertThat(started).doesNotExist();
+        assertThat(abort).hasContent("1");
+    }
+
+    private static void awaitEnd(Guardian guardian) {
+        Awaitility.await().atMost(END_SECONDS, TimeUnit.SECONDS).until(guardian::hasEnded);
+    }
+
     private Guardian watching() {
         try {
-            Guardian guardian = Guardian.start(connections);
+            Guardian guardian = Guardian.start(connections, List.of());
             guardian.watch(53);
             return guardian;
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,7 +57,7 @@ public final class DeadMounts {
             }
             Map<String, Boolean> dead = new Questions<Boolean>().ask(questions, ANSWER_MS);
             sources.forEach((ident, source) -> {
-                if (!dead.getOrDefault(ident, false)) {
+                if (!dead.getOrDefault(ident, false) || isRestarting(source, sources.values())) {
                     return;
                 }
                 if (isStillMounted(table, source, MountedDevice::isDead)) {
@@ -64,6 +65,7 @@ public final class DeadMounts {
                 } else {
                     remove(run.resolve(ident), removing);
                     remove(MountFacts.RUN_DEBUG.resolve(ident), removing);
+                    forgetGivenUp(ident);
                 }
             });
         } catch (IOException e) {
@@ -72,6 +74,58 @@ public final class DeadMounts {
             Thread.currentThread().interrupt();
         }
         return found;
+    }
+
+    /** Whether another daemon is at work in the place of a dead one, and has no directory of its own yet. */
+    private static boolean isRestarting(ControlSource dead, Collection<ControlSource> all) {
+        if (dead.mountPoint().isEmpty()
+                || all.stream()
+                        .anyMatch(other ->
+                                !other.equals(dead) && other.mountPoint().equals(dead.mountPoint()))) {
+            return false;
+        }
+        ProcessHandle daemon = LocalMounts.daemonOf(NameText.path(dead.mountPoint()));
+        return daemon != null && !daemon.equals(ProcessHandle.current());
+    }
+
+    /** Takes away what an earlier daemon of the caller's own mount has left on its runtime directory. */
+    public static void removeOfPredecessor(Path directory) throws IOException {
+        if (MountTable.read().at(directory) != null) {
+            MountedDevice.detach(directory);
+        }
+    }
+
+    /** A file beside the runtime directories. */
+    private static Path givenUpFile(Path run, String ident) {
+        return run.resolve("given-up." + ident);
+    }
+
+    /** Tells {@code scoutfs status} why a mount gets no further daemon, as far as this user may. */
+    public static void tellGivenUp(String ident, String reason) {
+        try {
+            if (MountTable.read().at(MountFacts.RUN.resolve(ident)) != null) {
+                Files.write(givenUpFile(MountFacts.RUN, ident), NameText.encode(reason));
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.DEBUG, "only the log tells why the mount is given up: {0}", Reason.of(e));
+        }
+    }
+
+    /** What {@link #tellGivenUp} has said; empty if nothing. */
+    static String whyGivenUp(Path run, String ident) {
+        try {
+            return NameText.decode(Files.readAllBytes(givenUpFile(run, ident)));
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private static void forgetGivenUp(String ident) {
+        try {
+            Files.deleteIfExists(givenUpFile(MountFacts.RUN, ident));
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.DEBUG, "a file of {0} is left behind: {1}", ident, Reason.of(e));
+        }
     }
 
     /**

@@ -21,10 +21,11 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
     public static final Path RUN_DEBUG = Path.of("/run/scoutfs-debug");
 
     private static final String DEAD = "dead";
+    private static final String GIVEN_UP = "given_up";
 
     /** Of a mount whose daemon has died, and so says nothing itself. */
-    static MountFacts dead(String ident, String mountPoint) {
-        MountFiles files = new MountFiles(Map.of("state", DEAD, "mountpoint", mountPoint));
+    static MountFacts dead(String ident, String mountPoint, String whyGivenUp) {
+        MountFiles files = new MountFiles(Map.of("state", DEAD, "mountpoint", mountPoint, GIVEN_UP, whyGivenUp));
         return new MountFacts(ident, files, Map.of(), Map.of());
     }
 
@@ -41,6 +42,11 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
     /** Whether its daemon has died, and its volume is still mounted. */
     public boolean isDead() {
         return get("state").equals(DEAD);
+    }
+
+    /** Of a dead one: why it has got no further daemon; empty if that was not tried. */
+    public String whyGivenUp() {
+        return get(GIVEN_UP);
     }
 
     /** A file's contents; empty if there is none. */

@@ -103,7 +103,9 @@ public final class MountReader {
                 .filter(mount -> mount.isUp() || left.contains(run.resolve(mount.ident())))
                 .map(mount -> {
                     String mountPoint = dead.get(mount.ident());
-                    return mountPoint == null ? mount : MountFacts.dead(mount.ident(), mountPoint);
+                    return mountPoint == null
+                            ? mount
+                            : MountFacts.dead(mount.ident(), mountPoint, DeadMounts.whyGivenUp(run, mount.ident()));
                 })
                 .toList();
     }

@@ -1,0 +1,119 @@
+package org.scoutfs.app.mount;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.common.Failures;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.libc.NameText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code scoutfs restart}. */
+@Command(
+        name = "restart",
+        description = "Give a mount a new daemon of this release, while its programs go on.",
+        footer = {
+            "",
+            "Calls pause for a second or two. If the new daemon cannot start, the old one goes on.",
+            "",
+            "Examples:",
+            "  scoutfs restart /mnt",
+            "  scoutfs restart --all"
+        })
+public final class RestartCommand extends CommandWithHelp implements Callable<Integer> {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = "Restart the daemon of this mount.")
+    private @Nullable Path directory;
+
+    @Option(
+            names = {"-a", "--all"},
+            description = "Restart the daemons of all mounts of this user, one after the other.")
+    private boolean all;
+
+    @Option(
+            names = {"-t", "--timeout"},
+            paramLabel = "SECONDS",
+            defaultValue = "300",
+            description = "Wait no longer than this for each (default ${DEFAULT-VALUE}).")
+    private long timeoutSeconds;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec command;
+
+    @Override
+    public Integer call() throws Exception {
+        if (all == (directory != null)) {
+            throw new ParameterException(command.commandLine(), "name either a directory or --all");
+        }
+        int status = 0;
+        for (RunningDaemon daemon : directory == null ? ours() : List.of(of(directory))) {
+            String name = NameText.of(daemon.directory());
+            try {
+                long pid =
+                        WaitLine.during(err(), "restart: waits for the new daemon of " + name, () -> restart(daemon));
+                out().println("restarted " + name + ": daemon " + pid + " follows " + daemon.pid());
+            } catch (FsException e) {
+                err().println("scoutfs restart: '" + name + "' is not restarted: " + Failures.line(e));
+                status = 1;
+            }
+        }
+        return status;
+    }
+
+    private long restart(RunningDaemon daemon) throws FsException {
+        try {
+            return daemon.restart(timeoutSeconds);
+        } catch (IOException e) {
+            throw new FsException(Errno.EIO, "its daemon cannot be looked at: " + Reason.of(e), e);
+        } catch (InterruptedException e) {
+            throw new FsException(Errno.EINTR, "interrupted while it waited", e);
+        }
+    }
+
+    private static List<RunningDaemon> ours() {
+        return RunningDaemon.all().stream().filter(RunningDaemon::isOurs).toList();
+    }
+
+    /** Any place of the mount will do. */
+    private static RunningDaemon of(Path directory) throws FsException, IOException {
+        String name = "'" + NameText.of(directory) + "'";
+        MountTable.Entry entry = at(directory);
+        if (entry == null) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "no scoutfs volume is mounted on " + name + "; 'scoutfs mounts' shows where they are");
+        }
+        for (RunningDaemon daemon : ours()) {
+            MountTable.Entry own = at(daemon.directory());
+            if (own != null && own.number().equals(entry.number())) {
+                return daemon;
+            }
+        }
+        throw new FsException(
+                Errno.EPERM,
+                name + " has no daemon in the background that belongs to this user. Run the command as the user who"
+                        + " has mounted it; a mount with -f cannot be restarted");
+    }
+
+    private static MountTable.@Nullable Entry at(Path directory) throws IOException {
+        try {
+            return LocalMounts.at(LocalMounts.real(directory));
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package org.scoutfs.app.mount;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.common.ProcessText;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountCalls;
+import org.scoutfs.ledger.Ledger;
+import org.scoutfs.ledger.LedgerFile;
+import org.scoutfs.libc.Descriptors;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.OpenFlags;
+
+/**
+ * The daemon of a mount on this host, as {@code scoutfs restart} finds it in {@code /proc}.
+ *
+ * @param words its command line
+ */
+record RunningDaemon(long pid, List<String> words) {
+    /** From the end of the command line: the main class, {@code -o}, the options, the data device, the directory. */
+    private static final int OWN_WORDS = 5;
+
+    private static final long PAUSE_MS = 20;
+
+    /** All that this user may see, by their directories. Successors that wait are among them. */
+    static List<RunningDaemon> all() {
+        return ProcessHandle.allProcesses()
+                .map(process -> new RunningDaemon(process.pid(), ProcessText.commandLine(process.pid())))
+                .filter(daemon -> daemon.words.size() > OWN_WORDS
+                        && daemon.fromEnd(OWN_WORDS).equals(MountDaemon.class.getName()))
+                .filter(RunningDaemon::seesOurMounts)
+                .sorted(Comparator.comparing(RunningDaemon::directory))
+                .toList();
+    }
+
+    private String fromEnd(int count) {
+        return words.get(words.size() - count);
+    }
+
+    /** As it was given to the mount command. */
+    Path directory() {
+        return NameText.path(fromEnd(1));
+    }
+
+    private Path proc(String name) {
+        return Path.of("/proc", Long.toString(pid), name);
+    }
+
+    /** One in a container has other files under the paths of this release. */
+    private boolean seesOurMounts() {
+        try {
+            return Files.isSameFile(proc("root"), Path.of("/"));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the user of this process is its user. */
+    boolean isOurs() {
+        try {
+            return (Integer) Files.getAttribute(proc(""), "unix:uid") == MountCalls.geteuid();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Has it hand its mount over to a daemon of this release.
+     *
+     * @return the process id of that
+     * @throws FsException why not
+     */
+    long restart(long timeoutSeconds) throws FsException, IOException, InterruptedException {
+        LedgerFile file = openLedger();
+        Ledger ledger = Ledger.of(file);
+        if (ledger.get(Ledger.Word.PID) == 0) {
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "it is not mounted yet, or has io_uring and a request timeout of the kernel: for that, mount it"
+                            + " again with transport=device");
+        }
+        if (!file.take(LedgerFile.Role.COMMAND) || RestartRequest.isOpen(ledger)) {
+            throw new FsException(Errno.EBUSY, "another restart of it is under way");
+        }
+        RestartRequest.ask(ledger, successor());
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        while (RestartRequest.isOpen(ledger)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new FsException(
+                        Errno.ETIMEDOUT,
+                        "no new daemon after " + timeoutSeconds + " s; the log says what it waits for");
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+        }
+        String failure = ledger.get(Ledger.Text.OUTCOME);
+        if (!failure.isEmpty()) {
+            throw new FsException(Errno.EIO, failure);
+        }
+        return ledger.get(Ledger.Word.PID);
+    }
+
+    private LedgerFile openLedger() throws FsException, IOException {
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(proc("fd"))) {
+            for (Path link : open) {
+                int fd =
+                        isLedger(link) ? Descriptors.open(link.toString(), OpenFlags.O_RDWR | OpenFlags.O_CLOEXEC) : -1;
+                if (fd >= 0) {
+                    return LedgerFile.of(fd);
+                }
+            }
+        }
+        throw new FsException(
+                Errno.EOPNOTSUPP,
+                "its daemon is of a release that cannot hand over, or its log says why it ends with the mount: unmount"
+                        + " and mount again");
+    }
+
+    private static boolean isLedger(Path link) {
+        try {
+            return Files.readSymbolicLink(link).toString().equals(LedgerFile.LINK);
+        } catch (IOException e) {
+            // It was closed this moment.
+            return false;
+        }
+    }
+
+    /** With its options, its log, and the settings for its JVM. */
+    private List<String> successor() throws FsException, IOException {
+        Map<String, String> environment = new HashMap<>();
+        for (String entry : ProcessText.environment(pid)) {
+            String[] parts = entry.split("=", 2);
+            environment.put(parts[0], parts[parts.length - 1]);
+        }
+        Path log = Files.readSymbolicLink(proc("fd/2"));
+        return DaemonLauncher.command(
+                MountWords.split(List.of(fromEnd(3))),
+                NameText.path(fromEnd(2)),
+                directory(),
+                log.isAbsolute() ? log : LogPlace.NOWHERE,
+                environment);
+    }
+}

@@ -1,0 +1,304 @@
+package org.scoutfs.app.mount;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.common.ProcessEnd;
+import org.scoutfs.common.mounts.DeadMounts;
+import org.scoutfs.counter.Trouble;
+import org.scoutfs.counter.Troubles;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.fuse.FuseMount;
+import org.scoutfs.fuse.mount.KernelMount;
+import org.scoutfs.fuse.mount.MountedDevice;
+import org.scoutfs.fuse.restart.Succession;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.MountIdent;
+import org.scoutfs.ledger.Ledger;
+import org.scoutfs.ledger.LedgerFile;
+import org.scoutfs.libc.Descriptors;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.mount.Mount;
+
+/**
+ * The start of a daemon that takes a living mount over: from a predecessor that has started it, or from one that is
+ * dead (spec/fuse/restarts.md). Runs on the process's first thread.
+ *
+ * <p>Until it serves, the guardian of the predecessor watches it. Its exit status tells that guardian what to do: 0
+ * nothing, since another daemon serves; {@value #GIVEN_UP} to end the mount; else to try again.
+ */
+final class Successor {
+    /** Its line to the predecessor: only the end of that is waited for. */
+    static final String READY = "ready";
+
+    private static final System.Logger LOG = System.getLogger(Successor.class.getName());
+    private static final int GIVEN_UP = 75;
+
+    private static final String GUARDIAN = "SCOUTFS_GUARDIAN";
+    private static final String PREDECESSOR = "SCOUTFS_PREDECESSOR";
+    private static final String ASKED = "SCOUTFS_ASKED";
+
+    /** The pipe of the predecessor's guardian, if the predecessor has started this process. */
+    private static final int GUARDIAN_PIPE = Child.FIRST_GIVEN + 3;
+
+    /** The third death within this time is the last. */
+    private static final long DEATHS_SECONDS = Long.getLong("scoutfs.deaths_seconds", 60);
+
+    /** A leader has a mount fenced 20 s after it has lost its connection, perhaps by a script that kills the daemon. */
+    private static final long IN_TOUCH_SECONDS = 18;
+
+    /** A killed process that is still there after this time has a thread that waits for a request. */
+    private static final long STUCK_NANOS = 1_000_000_000;
+
+    private static final long END_SECONDS = 30;
+    private static final long PAUSE_NANOS = 1_000_000;
+    private static final long RESTARTED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final MountDaemon daemon;
+    private final Heirlooms heirlooms;
+    private final Ledger ledger;
+    private final boolean asked = !System.getenv(ASKED).isEmpty();
+    private final long predecessor = Long.parseLong(System.getenv(PREDECESSOR));
+    private final @Nullable ProcessHandle guardian =
+            ProcessHandle.of(Long.parseLong(System.getenv(GUARDIAN))).orElse(null);
+
+    private @Nullable FuseMount fuse;
+
+    /** Why the daemon before has ended; empty if it has handed over. */
+    private String death = "";
+
+    /** This mount gets no further daemon. */
+    private static final class GivenUp extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        GivenUp(String reason) {
+            super(reason);
+        }
+    }
+
+    private Successor(MountDaemon daemon, Heirlooms heirlooms, Ledger ledger) {
+        this.daemon = daemon;
+        this.heirlooms = heirlooms;
+        this.ledger = ledger;
+    }
+
+    /** Whether this process was started as one. */
+    static boolean isThis() {
+        return System.getenv(GUARDIAN) != null;
+    }
+
+    /** For one that this daemon starts; the guardian sets them for its own. */
+    static Map<String, String> variables(long guardian) {
+        long self = ProcessHandle.current().pid();
+        return Map.of(GUARDIAN, Long.toString(guardian), PREDECESSOR, Long.toString(self), ASKED, "1");
+    }
+
+    /**
+     * Serves the mount until it ends.
+     *
+     * @param pipe to a predecessor that lives
+     * @throws FsException if it fails before it has changed anything
+     */
+    static void run(MountDaemon daemon, PrintWriter pipe) throws FsException {
+        Heirlooms heirlooms = Heirlooms.inherit();
+        Successor successor = new Successor(daemon, heirlooms, Ledger.of(heirlooms.ledgerFile()));
+        if (successor.asked) {
+            successor.checkDevice();
+            Rehearsal.run();
+            pipe.println(READY);
+        }
+        try (Host host = Host.system()) {
+            successor.takeOver(host);
+        } catch (GivenUp e) {
+            successor.giveUp(e.getMessage());
+        } catch (FsException | IOException | RuntimeException | Error e) {
+            successor.fail(e);
+        }
+    }
+
+    /** Its path is the same, but may lead elsewhere by now. */
+    private void checkDevice() throws FsException {
+        Path kept = Path.of("/proc/self/fd/" + heirlooms.signOfLife());
+        if (!MountedDevice.isSame(kept, daemon.metaPath())) {
+            throw new FsException(
+                    Errno.ENODEV,
+                    "'" + NameText.of(daemon.metaPath()) + "' is not the mount's metadata device any more");
+        }
+    }
+
+    private void takeOver(Host host) throws FsException, IOException {
+        boolean ended = awaitDeath();
+        long sinceNanos = System.nanoTime();
+        KernelMount kernel = judge();
+        checkDevice();
+        ledger.succeed();
+        daemon.options().change(ledger.get(Ledger.Text.OPTIONS));
+        // If the join fails its directory stays, and shows the dead mount.
+        EarlyControl early = daemon.earlyControl(host);
+        Mount mount = daemon.open(host, early, ledger, made -> {
+            fuse = daemon.inherit(host, made, kernel, ledger, sinceNanos);
+            awaitEnd(ended, Objects.requireNonNull(fuse.succession()));
+        });
+        early.close();
+        MountIdent.call(mount.ident(), () -> {
+            serve(host, mount, Objects.requireNonNull(fuse));
+            return mount;
+        });
+    }
+
+    /**
+     * Returns when no thread of another daemon runs any more, and no other successor is at work.
+     *
+     * @return whether its process has ended, too
+     */
+    private boolean awaitDeath() {
+        LedgerFile file = heirlooms.ledgerFile();
+        for (long lived = System.nanoTime(); ; LockSupport.parkNanos(PAUSE_NANOS)) {
+            boolean alone = file.take(LedgerFile.Role.SUCCESSOR);
+            if (alone && takeMount()) {
+                return true;
+            }
+            long holder = ledger.get(Ledger.Word.PID);
+            if (lives(holder)) {
+                lived = System.nanoTime();
+                if (holder != predecessor && alone) {
+                    DaemonProcess.halt(0);
+                }
+            } else if (alone && System.nanoTime() - lived > STUCK_NANOS) {
+                return false;
+            } else if (System.nanoTime() - lived > TimeUnit.SECONDS.toNanos(END_SECONDS)) {
+                throw new GivenUp("an earlier successor does not end");
+            }
+        }
+    }
+
+    private boolean takeMount() {
+        boolean taken = heirlooms.ledgerFile().take(LedgerFile.Role.DAEMON);
+        if (taken) {
+            ledger.set(Ledger.Word.PID, ProcessHandle.current().pid());
+        }
+        return taken;
+    }
+
+    private static boolean lives(long pid) {
+        List<String> stat = ProcessEnd.stat(pid);
+        return !stat.isEmpty() && !List.of("Z", "X").contains(stat.get(ProcessEnd.STATE));
+    }
+
+    /** Whether the mount is to go on. @return its connection */
+    private KernelMount judge() throws IOException {
+        KernelMount kernel = KernelMount.inherit(heirlooms.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
+        if (kernel == null || ledger.stage() == Ledger.Stage.ENDING) {
+            throw new GivenUp("it was unmounted");
+        }
+        long now = System.nanoTime();
+        if (ledger.stage() != Ledger.Stage.HANDED_OVER || !asked) {
+            death = ledger.get(Ledger.Text.LAST_WORDS);
+            death = death.isEmpty() ? "it was killed, or its JVM has ended" : death;
+            ledger.set(Ledger.Text.LAST_WORDS, "");
+        }
+        if (ledger.stage() != Ledger.Stage.HANDED_OVER) {
+            countDeath(now);
+        }
+        if (now - ledger.get(Ledger.Word.IN_TOUCH_NANOS) > TimeUnit.SECONDS.toNanos(IN_TOUCH_SECONDS)) {
+            throw new GivenUp("its daemon had no leader or stood still for more than " + IN_TOUCH_SECONDS
+                    + " s before it died, so the cluster may have fenced it");
+        }
+        return kernel;
+    }
+
+    private void countDeath(long now) {
+        long earlier = ledger.get(Ledger.Word.EARLIER_DEATH_NANOS);
+        if (earlier != 0 && now - earlier < TimeUnit.SECONDS.toNanos(DEATHS_SECONDS)) {
+            throw new GivenUp(
+                    "its daemon has died three times within " + DEATHS_SECONDS + " s; the last time " + death);
+        }
+        ledger.set(Ledger.Word.EARLIER_DEATH_NANOS, ledger.get(Ledger.Word.LAST_DEATH_NANOS));
+        ledger.set(Ledger.Word.LAST_DEATH_NANOS, now);
+    }
+
+    /** Nothing is written, and no message is sent, before the last thread of the predecessor has ended. */
+    private void awaitEnd(boolean ended, Succession succession) {
+        if (ended) {
+            return;
+        }
+        LOG.log(System.Logger.Level.WARNING, "the dead daemon waits for a page: requests for pages fail until it ends");
+        succession.failPageRequests(true);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
+        while (!takeMount()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new GivenUp("the process of its dead daemon does not end; a device may not answer");
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        succession.failPageRequests(false);
+    }
+
+    private void serve(Host host, Mount mount, FuseMount mounted) throws FsException {
+        Succession succession = Objects.requireNonNull(mounted.succession());
+        daemon.serve(
+                host,
+                mount,
+                mounted,
+                new Keeper.Estate(heirlooms, ledger, succession),
+                () -> {
+                    if (guardian != null) {
+                        guardian.destroyForcibly();
+                    }
+                    if (asked) {
+                        Descriptors.close(GUARDIAN_PIPE);
+                    }
+                    heirlooms.ledgerFile().giveUp(LedgerFile.Role.SUCCESSOR);
+                    report(host, mount, succession.resume());
+                },
+                () -> RestartRequest.answer(
+                        ledger,
+                        asked ? "" : "the new daemon has failed: " + death + "; one of the old release goes on"));
+    }
+
+    private void report(Host host, Mount mount, int lost) {
+        if (death.isEmpty()) {
+            LOG.log(System.Logger.Level.INFO, "this daemon has taken over");
+            return;
+        }
+        String what = death + "; " + Counted.of(lost, "file or directory has", "files and directories have")
+                + " lost changes that were not synced";
+        LOG.log(System.Logger.Level.WARNING, "this daemon follows one that has died: {0}", what);
+        Troubles troubles = mount.counters().troubles();
+        troubles.report(Trouble.RESTARTED, what);
+        host.clock().schedule("scoutfs-restarted", RESTARTED_NANOS, () -> troubles.over(Trouble.RESTARTED));
+    }
+
+    private void fail(Throwable failure) {
+        String reason = Reason.of(failure);
+        // The cluster has gone on without this mount.
+        if (failure instanceof FsException e
+                && List.of(Errno.ESTALE, Errno.ENOLINK, Errno.ECONNABORTED).contains(e.errno())) {
+            giveUp("the cluster has given it up: " + reason);
+        }
+        ledger.set(Ledger.Text.LAST_WORDS, reason);
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "this daemon cannot take the mount over: " + reason,
+                failure instanceof FsException ? null : failure);
+        DaemonProcess.halt(1);
+    }
+
+    private void giveUp(@Nullable String reason) {
+        LOG.log(System.Logger.Level.ERROR, "the mount gets no further daemon: {0}", reason);
+        DeadMounts.tellGivenUp(
+                Mount.ident(ledger.get(Ledger.Word.FSID), ledger.get(Ledger.Word.RID)), String.valueOf(reason));
+        ledger.enter(Ledger.Stage.ENDING);
+        RestartRequest.answer(ledger, "the mount has ended: " + reason);
+        DaemonProcess.halt(GIVEN_UP);
+    }
+}

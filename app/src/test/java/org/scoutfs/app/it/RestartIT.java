@@ -1,0 +1,66 @@
+package org.scoutfs.app.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.scoutfs.app.CommandJvm;
+import org.scoutfs.app.mount.Unmount;
+import org.scoutfs.common.mounts.LocalMounts;
+
+/**
+ * A mount gets other daemons while a program holds all that it can; {@code restarted.py} has the stories.
+ * {@code conformance/restarts} does it for longer, with real programs and several mounts.
+ */
+class RestartIT {
+    private static final int PORT = 23770;
+
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        on-purpose    | transport=auto
+        crashes       | transport=auto
+        crashes-close | transport=device,close_errors
+        given-up      | exclusive
+        """)
+    void programsGoOn(String story, String options) throws Exception {
+        Programs.require("python3", "flock", "truncate", "umount");
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            volume.mountLasting(options);
+            List<String> command = new ArrayList<>(List.of(
+                    Programs.python(),
+                    Programs.resource("restarted.py", dir).toString(),
+                    story,
+                    volume.mountPoint().toString(),
+                    volume.meta().toString()));
+            command.addAll(CommandJvm.command());
+            try {
+                Programs.Result result = Programs.run(600, command);
+                assertThat(result.exitCode())
+                        .as("%s%s", result.output(), Files.readString(volume.log()))
+                        .isZero();
+                if (story.equals("given-up")) {
+                    assertThat(volume.log()).content().contains("gets no further daemon", "died three times");
+                    volume.removeDeadMount();
+                    volume.mount("");
+                    assertThat(volume.mountPoint().resolve("synced")).isNotEmptyFile();
+                } else {
+                    assertThat(volume.log()).content().doesNotContain("fence request", "fencing previous");
+                }
+                volume.unmount();
+            } finally {
+                if (LocalMounts.at(volume.mountPoint()) != null) {
+                    Unmount.unmount(volume.mountPoint(), new Unmount.How(true, true), 60);
+                }
+            }
+            volume.check();
+        }
+    }
+}

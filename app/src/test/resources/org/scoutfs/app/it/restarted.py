@@ -1,0 +1,194 @@
+"""Programs on a mount whose daemon is replaced: restarted.py STORY MOUNT META COMMAND..., where COMMAND is scoutfs."""
+import errno
+import fcntl
+import glob
+import mmap
+import os
+import signal
+import subprocess
+import sys
+import time
+
+story, mount, meta, *command = sys.argv[1:]
+CONTENTS = os.urandom(100000)
+NAMES = {f"{i:0200}" for i in range(1000)}
+
+
+def scoutfs(*words):
+    return subprocess.run([*command, *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd="/", check=False)
+
+
+def succeed(*words):
+    done = scoutfs(*words)
+    assert done.returncode == 0, done.stdout
+    return done.stdout
+
+
+def read(path):
+    with open(path, "rb") as file:
+        return file.read()
+
+
+def until(condition):
+    deadline = time.monotonic() + 120
+    while not (found := condition()):
+        assert time.monotonic() < deadline, "waited in vain"
+        time.sleep(0.02)
+    return found
+
+
+def fact(name):
+    try:
+        return read(f"{control}/{name}").decode().strip() if read(control + "/state") == b"ready\n" else None
+    except OSError:
+        return None
+
+
+def error_of(call, *arguments):
+    try:
+        call(*arguments)
+    except OSError as e:
+        return errno.errorcode[e.errno]
+    return None
+
+
+def create(name, data=CONTENTS):
+    fd = os.open(name, os.O_RDWR | os.O_CREAT)
+    os.write(fd, data)
+    return fd
+
+
+def commit():
+    fd = os.open(mount, os.O_RDONLY)
+    error_of(os.fsync, fd)
+    os.fsync(fd)
+    os.close(fd)
+
+
+def kill():
+    pid = fact("pid")
+    os.kill(int(pid), signal.SIGKILL)
+    until(lambda: fact("pid") not in (None, pid))
+
+
+def restart():
+    pid = fact("pid")
+    assert f"follows {pid}" in succeed("restart", mount)
+    assert fact("pid") not in (None, pid)
+
+
+def held_through(replace):
+    """All that a program can hold, and has synced."""
+    os.makedirs(replace.__name__ + "/listed")
+    os.chdir(replace.__name__)
+    for name in NAMES:
+        os.close(os.open("listed/" + name, os.O_CREAT))
+    opened, unlinked, archived = create("opened"), create("unlinked"), create("archived")
+    mapping = mmap.mmap(opened, len(CONTENTS))
+    os.unlink("unlinked")
+    fcntl.flock(opened, fcntl.LOCK_EX)
+    os.close(archived)
+    commit()
+    here = os.getcwd()
+    version = succeed("stat", "-s", "data_version", here + "/archived").strip()
+    succeed("release", "-V", version, here + "/archived")
+    reader = subprocess.Popen(["cat", "archived"], stdout=subprocess.PIPE)
+    until(lambda: succeed("data-waiting", "-p", mount, "-I", "0", "-B", "0"))
+    listing = os.scandir("listed")
+    seen = [next(listing).name]
+    commit()
+
+    replace()
+
+    assert sorted(seen + [entry.name for entry in listing]) == sorted(NAMES)
+    assert os.getcwd() == here and read("opened") == CONTENTS
+    os.posix_fadvise(unlinked, 0, 0, os.POSIX_FADV_DONTNEED)
+    assert os.pread(unlinked, len(CONTENTS), 0) == CONTENTS
+    os.write(unlinked, b"more")
+    os.fsync(unlinked)
+    mapping[:5] = b"store"
+    mapping.flush()
+    assert read("opened") == b"store" + CONTENTS[5:]
+    assert subprocess.run(["flock", "-n", "opened", "true"], check=False).returncode == 1
+    assert reader.poll() is None
+    with open(meta + ".staged", "wb") as file:
+        file.write(CONTENTS)
+    succeed("stage", "-V", version, meta + ".staged", here + "/archived")
+    assert reader.communicate()[0] == CONTENTS
+    mapping.close()
+    os.close(opened)
+    os.close(unlinked)
+    os.chdir(mount)
+
+
+def on_purpose():
+    with open(control + "/mount_options/data_prealloc_blocks", "w") as option:
+        option.write("4096")
+    held_through(restart)
+    assert fact("mount_options/data_prealloc_blocks") == "4096"
+
+    unsynced = create("unsynced")
+    mapping = mmap.mmap(unsynced, len(CONTENTS))
+    mapping[:5] = b"store"
+    restart()
+    mapping.close()
+    os.fsync(unsynced)
+    os.posix_fadvise(unsynced, 0, 0, os.POSIX_FADV_DONTNEED)
+    assert read("unsynced") == b"store" + CONTENTS[5:]
+
+    pid = fact("pid")
+    os.rename(meta, meta + ".away")
+    refused = scoutfs("restart", mount)
+    os.rename(meta + ".away", meta)
+    assert refused.returncode == 1 and meta in refused.stdout and "the old daemon goes on" in refused.stdout, refused.stdout
+    assert fact("pid") == pid
+    os.fsync(create("afterwards"))
+
+
+def losses(at_close):
+    """Returns False if the commit that is due every ten seconds has come in between."""
+    synced, written, mapped, closed, appended = files = [create(f"file{i}", b"synced") for i in range(5)]
+    mapping = mmap.mmap(mapped, 0)
+    commit()
+    for fd in files[1:]:
+        os.write(fd, CONTENTS)
+    os.mkdir("undone")
+
+    kill()
+
+    if os.fstat(written).st_size != len(b"synced"):
+        return False
+    assert not os.path.exists("undone") and "undone" not in os.listdir()
+    assert read("file1") == b"synced"
+    assert error_of(os.fsync, synced) is None
+    assert [error_of(os.fsync, written) for _ in range(2)] == ["EIO", None]
+    assert [error_of(mapping.flush) for _ in range(2)] == ["EIO", None]
+    assert error_of(os.close, closed) == ("EIO" if at_close else None)
+    assert [error_of(os.write, appended, b"x") for _ in range(2)] == [None if at_close else "EIO", None]
+    assert [error_of(os.fsync, appended) for _ in range(2)] == ["EIO", None]
+    # As the checkpointer of a database does it.
+    assert [error_of(os.fsync, os.open("file3", os.O_RDONLY)) for _ in range(2)] == ["EIO", None]
+    assert "restarted" in fact("troubles")
+    return True
+
+
+def crashes(at_close=False):
+    held_through(kill)
+    if not losses(at_close):
+        print("nothing was lost")
+
+
+def given_up():
+    os.fsync(create("synced"))
+    os.chdir("/")
+    kill()
+    kill()
+    os.kill(int(fact("pid")), signal.SIGKILL)
+    until(lambda: error_of(os.statvfs, mount) == "ENOTCONN")
+    until(lambda: "died three times" in scoutfs("status").stdout)
+
+
+control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mountpoint")
+               if error_of(read, path) is None and read(path).decode().strip() == mount)
+os.chdir(mount)
+{"on-purpose": on_purpose, "crashes": crashes, "crashes-close": lambda: crashes(True), "given-up": given_up}[story]()

@@ -28,8 +28,8 @@ import org.scoutfs.vfs.Vfs;
 
 /**
  * A trick: while its predecessor still serves, a new daemon mounts a volume in memory and uses it. Its JVM has then
- * loaded and linked what the real mount needs, which it would else do while programs wait. Gain: their pause is half as
- * long. Measured by {@code conformance/restarts --idle --files 100000}, with and without
+ * loaded and linked what the real mount needs, which it would else do while programs wait. Gain: their pause is 0.3
+ * instead of 0.6 s, if the kernel knows few files. Measured by {@code conformance/restarts --idle}, with and without
  * {@code SCOUTFS_DAEMON_JAVA_OPTS=-Dscoutfs.no_rehearsal=true}.
  */
 final class Rehearsal {

@@ -44,7 +44,9 @@ class RaceRulesTest {
         assertThat(calls.callers("org.scoutfs.block.QuorumBlockFile", "write"))
                 .containsExactly("org.scoutfs.quorum.OwnQuorumBlock");
         assertThat(calls.callers("org.scoutfs.quorum.OwnQuorumBlock", "write"))
-                .allMatch(caller -> caller.startsWith("org.scoutfs.quorum.QuorumAgent"));
+                .allMatch(caller -> caller.matches("org\\.scoutfs\\.quorum\\.(QuorumAgent.*|Predecessor)"));
+        assertThat(calls.callers("org.scoutfs.quorum.Predecessor", "stop"))
+                .containsExactly("org.scoutfs.quorum.QuorumAgent");
     }
 
     /** R19: heartbeats go out in time because between two of them the agent waits for its own block at most. */
@@ -68,7 +70,7 @@ class RaceRulesTest {
     }
 
     private static boolean isBeyondTheNetwork(String method) {
-        return Stream.of("net", "host", "format", "counter", "error")
+        return Stream.of("net", "host", "format", "counter", "error", "ledger")
                                 .noneMatch(near -> method.startsWith("org.scoutfs." + near + "."))
                         && method.startsWith("org.scoutfs.")
                 || method.matches("org\\.scoutfs\\.net\\.Re(quest|sponse)Handler\\.handle")

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.scoutfs.error.Reason;
@@ -23,15 +22,6 @@ import org.scoutfs.libc.NameText;
 public final class QueueKicks {
     private static final System.Logger LOG = System.getLogger(QueueKicks.class.getName());
 
-    /** It waits for the end of its input, by when its process id is known. */
-    private static final String SCRIPT = """
-        place=$(printf '%s.')
-        set -- "${place%%.}"
-        while [ $# -lt %d ]; do set -- "$@" "$@"; done
-        read -r go
-        exec stat -f -- "$@"
-        """;
-
     private final Set<Long> pids = ConcurrentHashMap.newKeySet();
 
     /** Whether a request is one of these calls. */
@@ -42,8 +32,7 @@ public final class QueueKicks {
 
     /** On a thread of its own, which ends afterwards. */
     public void run(Path mountPoint, int queues) {
-        // Most entries go on fetching by themselves. One whose request waits does not: so each entry gets its turn.
-        String script = String.format(Locale.ROOT, SCRIPT, octal(mountPoint), RingQueue.ENTRIES);
+        String script = script(mountPoint);
         List<Process> callers = new ArrayList<>();
         try {
             for (int queue = 0; queue < queues; queue++) {
@@ -60,6 +49,20 @@ public final class QueueKicks {
         }
         callers.forEach(caller -> Uninterruptibly.await(caller::waitFor));
         pids.clear();
+    }
+
+    /**
+     * It waits for the end of its input, by when its process id is known. Most entries go on fetching by themselves.
+     * One whose request waits does not: so there is a call for each entry.
+     */
+    private static String script(Path mountPoint) {
+        return """
+            place=$(printf '%s.')
+            set -- "${place%%.}"
+            while [ $# -lt %s ]; do set -- "$@" "$@"; done
+            read -r go
+            exec stat -f -- "$@"
+            """.formatted(octal(mountPoint), RingQueue.ENTRIES);
     }
 
     /** Its name may have any bytes, which the JVM cannot put on a command line. */

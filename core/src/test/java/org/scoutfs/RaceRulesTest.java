@@ -65,7 +65,8 @@ class RaceRulesTest {
         Stream<JavaCodeUnit> threads = Stream.concat(
                 calls.methods("org.scoutfs.net.Link", "read", "sendAll"),
                 calls.methods("org.scoutfs.net.Association", "receive"));
-        assertThat(calls.ways(threads, Set.of(), RaceRulesTest::isBeyondTheNetwork))
+        // The ledger's file has no device.
+        assertThat(calls.ways(threads, Set.of("org.scoutfs.ledger.LedgerMemory"), RaceRulesTest::isBeyondTheNetwork))
                 .isEmpty();
     }
 

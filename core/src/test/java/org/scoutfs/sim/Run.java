@@ -339,7 +339,8 @@ final class Run implements AutoCloseable {
         do {
             cluster.simulation.advance(Math.max(0, Math.min(STEP_NANOS, end - virtualNanos())));
             watch.look(nodes);
-            if (plan.restarts()) {
+            // A paused host can keep the simulated network's lock, and the sweep of a dead daemon would wait for ever.
+            if (plan.restarts() && nodes.stream().noneMatch(Cluster.Node::isPaused)) {
                 guard();
             }
             programs.check();

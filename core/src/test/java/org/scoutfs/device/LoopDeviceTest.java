@@ -45,6 +45,8 @@ class LoopDeviceTest extends BlockDeviceContract {
     /** Through the page cache it would work, and other hosts would read stale blocks. */
     @Test
     void largerSectorsThanOurBlocksAreRefused() throws Exception {
+        closeAll();
+        detach();
         Path file = FileDeviceTest.makeFile(directory, SIZE_BYTES);
         loop = Commands.runOrSkip("losetup", "--find", "--show", "--sector-size", "16384", file.toString());
 

@@ -105,7 +105,7 @@ public final class ProcessText {
             if (!plain) {
                 spelled.add(name);
             }
-            builder.environment().put(name, plain ? value : octal(value));
+            builder.environment().put(name, plain ? value : NameText.octal(value));
         });
         return builder.command(command(words, spelled, locale));
     }
@@ -126,7 +126,7 @@ public final class ProcessText {
                 program.append(" \"${").append(i).append("}\"");
             } else {
                 plain.add("");
-                script.append("w%d=$(printf '%s/')\n".formatted(i, octal(word)));
+                script.append("w%d=$(printf '%s/')\n".formatted(i, NameText.octal(word)));
                 program.append(" \"${w").append(i).append("%/}\"");
             }
         }
@@ -146,14 +146,5 @@ public final class ProcessText {
     /** Whether the JVM passes it on as it is. */
     private static boolean isIn(Charset locale, String text) {
         return NameText.isAscii(text) || Arrays.equals(NameText.encode(text), text.getBytes(locale));
-    }
-
-    /** Each byte as printf(1) takes it. */
-    public static String octal(String text) {
-        StringBuilder octal = new StringBuilder();
-        for (byte b : NameText.encode(text)) {
-            octal.append('\\').append(Integer.toOctalString(0x200 | b & 0xff).substring(1));
-        }
-        return octal.toString();
     }
 }

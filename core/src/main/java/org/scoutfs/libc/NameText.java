@@ -168,4 +168,13 @@ public final class NameText {
         MemorySegment.copy(bytes, 0, memory, ValueLayout.JAVA_BYTE, 0, bytes.length);
         return memory;
     }
+
+    /** Each byte as printf(1) takes it: so a shell gets text that the JVM cannot put on a command line. */
+    public static String octal(String text) {
+        StringBuilder octal = new StringBuilder();
+        for (byte b : encode(text)) {
+            octal.append('\\').append(Integer.toOctalString(0x200 | b & 0xff).substring(1));
+        }
+        return octal.toString();
+    }
 }

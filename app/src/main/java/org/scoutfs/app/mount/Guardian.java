@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.scoutfs.common.ProcessText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountedDevice;
+import org.scoutfs.libc.NameText;
 
 /**
  * A shell that outlives the daemon. It keeps the {@link Heirlooms} open, and starts the next daemon when this one is
@@ -200,7 +200,7 @@ final class Guardian implements AutoCloseable {
         String script = words.stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
-        say("next " + (words.isEmpty() ? "" : ProcessText.octal("exec " + script)));
+        say("next " + (words.isEmpty() ? "" : NameText.octal("exec " + script)));
     }
 
     /**

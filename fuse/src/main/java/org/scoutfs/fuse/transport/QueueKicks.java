@@ -62,16 +62,7 @@ public final class QueueKicks {
             while [ $# -lt %s ]; do set -- "$@" "$@"; done
             read -r go
             exec stat -f -- "$@"
-            """.formatted(octal(mountPoint), RingQueue.ENTRIES);
-    }
-
-    /** Its name may have any bytes, which the JVM cannot put on a command line. */
-    private static String octal(Path path) {
-        StringBuilder text = new StringBuilder();
-        for (byte b : NameText.encode(NameText.of(path))) {
-            text.append('\\').append(Integer.toOctalString(b & 0xff));
-        }
-        return text.toString();
+            """.formatted(NameText.octal(NameText.of(mountPoint)), RingQueue.ENTRIES);
     }
 
     private Process start(String script) throws IOException {

@@ -52,7 +52,7 @@ final class Rehearsal {
                 return true;
             });
         } catch (Exception e) {
-            LOG.log(System.Logger.Level.DEBUG, "no rehearsal: {0}", Reason.of(e));
+            LOG.log(System.Logger.Level.WARNING, "programs pause longer, since the warm-up fails: {0}", Reason.of(e));
         }
     }
 

@@ -3,13 +3,16 @@ package org.scoutfs.app.mount;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.Failures;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -35,6 +38,9 @@ import picocli.CommandLine.Spec;
             "  scoutfs restart --all"
         })
 public final class RestartCommand extends CommandWithHelp implements Callable<Integer> {
+    private static final String NO_DAEMON = "has no daemon in the background that belongs to this user. Run the command"
+            + " as the user who has mounted it; a mount with -f cannot be restarted";
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = "Restart the daemon of this mount.")
     private @Nullable Path directory;
 
@@ -59,8 +65,15 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
         if (all == (directory != null)) {
             throw new ParameterException(command.commandLine(), "name either a directory or --all");
         }
+        if (timeoutSeconds < 1) {
+            throw new ParameterException(command.commandLine(), "--timeout wants 1 second or more");
+        }
+        List<RunningDaemon> daemons = directory == null ? ours() : List.of(of(directory));
+        if (all) {
+            tellLeftOut(daemons);
+        }
         int status = 0;
-        for (RunningDaemon daemon : directory == null ? ours() : List.of(of(directory))) {
+        for (RunningDaemon daemon : daemons) {
             String name = NameText.of(daemon.directory());
             try {
                 long pid =
@@ -72,6 +85,24 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
             }
         }
         return status;
+    }
+
+    private void tellLeftOut(List<RunningDaemon> daemons) throws IOException {
+        Set<DeviceNumber> told = new HashSet<>();
+        for (RunningDaemon daemon : daemons) {
+            MountTable.Entry entry = at(daemon.directory());
+            if (entry != null) {
+                told.add(entry.number());
+            }
+        }
+        for (MountTable.Entry entry : LocalMounts.all()) {
+            if (told.add(entry.number())) {
+                err().println("scoutfs restart: '" + NameText.of(entry.directory()) + "' is left out: it " + NO_DAEMON);
+            }
+        }
+        if (told.isEmpty() && daemons.isEmpty()) {
+            out().println("no scoutfs volume is mounted");
+        }
     }
 
     private long restart(RunningDaemon daemon) throws FsException {
@@ -103,10 +134,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
                 return daemon;
             }
         }
-        throw new FsException(
-                Errno.EPERM,
-                name + " has no daemon in the background that belongs to this user. Run the command as the user who"
-                        + " has mounted it; a mount with -f cannot be restarted");
+        throw new FsException(Errno.EPERM, name + " " + NO_DAEMON);
     }
 
     private static MountTable.@Nullable Entry at(Path directory) throws IOException {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -53,8 +55,13 @@ public final class LocalMounts {
         return find(process -> isDaemonOf(process, directory));
     }
 
+    /** The oldest: a successor that waits for the mount has the same command line. */
     private static @Nullable ProcessHandle find(Predicate<ProcessHandle> wanted) {
-        return ProcessHandle.allProcesses().filter(wanted).findFirst().orElse(null);
+        return ProcessHandle.allProcesses()
+                .filter(wanted)
+                .min(Comparator.comparing(
+                        process -> process.info().startInstant().orElse(Instant.MAX)))
+                .orElse(null);
     }
 
     /**

@@ -6,6 +6,7 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Opcode;
@@ -159,7 +160,7 @@ public final class Dispatcher implements RequestHandler {
 
     /** As {@link #execute}, unless the request was put aside and its wait has ended with an error. */
     private int again(Exchange x, RequestTable.Row row) {
-        int instead = session.watch.before(x);
+        int instead = admit(x);
         Parked before = x.takeResumed();
         if (before != null) {
             parked.begun(before);
@@ -169,6 +170,24 @@ public final class Dispatcher implements RequestHandler {
             }
         }
         return instead == RequestWatch.EXECUTE ? session.watch.after(x, execute(x, row)) : instead;
+    }
+
+    /** As {@link RequestWatch#before}. */
+    private int admit(Exchange x) {
+        try {
+            return session.watch.before(x);
+        } catch (MalformedRequestException e) {
+            return refuse(e);
+        } catch (FsException e) {
+            inputOutputErrors.met(x.request().opcode(), x.ino(), new FsException(Errno.EIO, Reason.of(e), e));
+            return EIO;
+        }
+    }
+
+    private int refuse(MalformedRequestException e) {
+        malformed.increment();
+        LOG.log(System.Logger.Level.ERROR, "the kernel sent a request that is none: {0}", e.getMessage());
+        return EIO;
     }
 
     @Override
@@ -211,9 +230,7 @@ public final class Dispatcher implements RequestHandler {
         } catch (ParkedWork e) {
             return Exchange.PARKED;
         } catch (MalformedRequestException e) {
-            malformed.increment();
-            LOG.log(System.Logger.Level.ERROR, "the kernel sent a request that is none: {0}", e.getMessage());
-            return EIO;
+            return refuse(e);
         } catch (FsException e) {
             inputOutputErrors.met(opcode, x.ino(), e);
             // At ESTALE the kernel would ask again, and over io_uring say nothing of the signal that is pending.

@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.operation;
 
+import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.transport.Exchange;
 
 /** Stands around each request of a mount that can outlive its daemon. Called by readers. */
@@ -11,7 +12,7 @@ public interface RequestWatch {
     int EXECUTE = Integer.MAX_VALUE;
 
     /** May wait. @return {@link #EXECUTE}, or the result of the request */
-    default int before(Exchange x) {
+    default int before(Exchange x) throws FsException {
         return EXECUTE;
     }
 

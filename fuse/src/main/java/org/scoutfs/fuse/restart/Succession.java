@@ -284,21 +284,17 @@ public final class Succession implements RequestWatch {
     // Requests.
 
     @Override
-    public int before(Exchange x) {
+    public int before(Exchange x) throws FsException {
         if (kicks.isKick(x)) {
             return -Errno.EAGAIN.number();
         }
         slots.unpark(x);
-        try {
-            int refused = gate.pass(x);
-            if (refused != 0) {
-                return refused;
-            }
-            int instead = crashed && x.isInherited() ? repeated.before(x) : EXECUTE;
-            return instead == EXECUTE ? notes.before(x) : instead;
-        } catch (FsException e) {
-            return -Errno.EIO.number();
+        int refused = gate.pass(x);
+        if (refused != 0) {
+            return refused;
         }
+        int instead = crashed && x.isInherited() ? repeated.before(x) : EXECUTE;
+        return instead == EXECUTE ? notes.before(x) : instead;
     }
 
     @Override

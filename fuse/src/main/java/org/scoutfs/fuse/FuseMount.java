@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,18 +18,14 @@ import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountTrial;
 import org.scoutfs.fuse.notify.RequestBarrier;
 import org.scoutfs.fuse.operation.Callers;
-import org.scoutfs.fuse.operation.Lifecycle;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.fuse.size.GrownFiles;
-import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
 import org.scoutfs.fuse.transport.Parked;
 import org.scoutfs.fuse.transport.Reader;
 import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.host.Host;
-import org.scoutfs.host.MountIdent;
-import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.host.WaitCause;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
@@ -43,29 +38,15 @@ import org.scoutfs.vfs.Vfs;
  */
 public final class FuseMount implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(FuseMount.class.getName());
-    private static final long DESTROY_POLL_NANOS = 1_000_000;
-    private static final int DESTROY_POLLS = 5_000;
-    private static final int DISCONNECT_POLLS = 10_000;
-    private static final int END_POLLS = 100;
-    private static final long END_POLL_NANOS = 100_000_000;
-
-    /**
-     * How long umount(8) waits for everything to be written and the cluster to be left, with a block device: long
-     * enough for the next leader. A machine that is shut down must not wait for one that never comes.
-     */
-    private static final long UMOUNT_NANOS = 60_000_000_000L;
 
     private final Kernel kernel;
     private final Path mountPoint;
     private final CacheMode cacheMode;
     private final RequestTimeout timeout;
     private final long connection;
-    private final SessionEnd sessionEnd;
-    private final Ending ending;
     private final Host host;
+    private final ConnectionLife life;
     private final FuseParts parts;
-    private final CountDownLatch disconnected = new CountDownLatch(1);
-    private final CountDownLatch over = new CountDownLatch(1);
 
     /** A request that waits now. */
     public record WaitingRequest(String operation, long ino, int pid, long waitingNanos) {}
@@ -95,17 +76,16 @@ public final class FuseMount implements AutoCloseable {
             Counters counters)
             throws IOException {
         this.kernel = kernel;
-        Events events = new Events();
-        this.host = machine.watchedBy(events::threadFailed, MountIdent.current());
+        this.life = new ConnectionLife(kernel, mountPoint, sessionEnd, machine);
+        this.host = life.host;
         this.mountPoint = mountPoint;
         this.cacheMode = negotiated.cacheMode();
         this.timeout = negotiated.timeout();
-        this.sessionEnd = sessionEnd;
-        this.ending = new Ending(sessionEnd, host);
 
         MountTable.@Nullable Entry entry = kernel.entry();
         this.connection = entry == null ? 0 : MountTable.connection(entry.number());
-        this.parts = new FuseParts(kernel, vfs, options, negotiated, lasting, events, host, counters);
+        this.parts = new FuseParts(kernel, vfs, options, negotiated, lasting, life, host, counters);
+        life.of(parts);
     }
 
     /** As {@link #mount(Vfs, Path, FuseOptions, SessionEnd, Host, Counters)} with nothing to do at the end. */
@@ -171,12 +151,7 @@ public final class FuseMount implements AutoCloseable {
         return serve(kernel, vfs, target, options, null, sessionEnd, host, counters);
     }
 
-    /**
-     * As the other.
-     *
-     * @param lasting null if the mount ends with this process
-     */
-    public static FuseMount serve(
+    private static FuseMount serve(
             Kernel kernel,
             Vfs vfs,
             Path target,
@@ -357,16 +332,16 @@ public final class FuseMount implements AutoCloseable {
 
     /** Returns when the mount has ended, by whomever, and the session end has run. */
     public void awaitUnmounted() throws InterruptedException {
-        over.await();
+        life.over.await();
     }
 
     /** As the other, but for no longer than that. @return whether it has ended */
     public boolean awaitUnmounted(long nanos) throws InterruptedException {
-        return over.await(nanos, TimeUnit.NANOSECONDS);
+        return life.over.await(nanos, TimeUnit.NANOSECONDS);
     }
 
     public boolean isOver() {
-        return over.getCount() == 0;
+        return life.over.getCount() == 0;
     }
 
     /**
@@ -387,23 +362,7 @@ public final class FuseMount implements AutoCloseable {
     /** Unmounts, by force if somebody uses it or has it elsewhere, and waits until everything has ended. */
     @Override
     public void close() {
-        if (disconnected.getCount() > 0 && !takeAway()) {
-            LOG.log(System.Logger.Level.WARNING, "{0} is in use and is unmounted by force", mountPoint);
-            kernel.force();
-        }
-        Uninterruptibly.await(over::await);
-    }
-
-    /** @return false if somebody keeps it */
-    private boolean takeAway() {
-        if (kernel.unmount(false) == -Errno.EBUSY.number()) {
-            return false;
-        }
-        // With the last place of a mount its connection ends; another one may be in a container.
-        for (int i = 0; i < DISCONNECT_POLLS && disconnected.getCount() > 0; i++) {
-            pause(DESTROY_POLL_NANOS);
-        }
-        return disconnected.getCount() == 0;
+        life.close();
     }
 
     /**
@@ -411,10 +370,7 @@ public final class FuseMount implements AutoCloseable {
      * returns soon.
      */
     public void force() {
-        // Later its number may be that of another one.
-        if (disconnected.getCount() > 0) {
-            kernel.force();
-        }
+        life.force();
     }
 
     /** A mount that ended by force may still be in its place, where it gives nothing but errors: takes it away. */
@@ -424,136 +380,11 @@ public final class FuseMount implements AutoCloseable {
         }
     }
 
-    private void pause(long nanos) {
-        try {
-            host.clock().sleep(nanos);
-        } catch (InterruptedException e) {
-            // The waits are short, and what follows them has to be done.
-            LOG.log(System.Logger.Level.DEBUG, "interrupted while {0} is unmounted", mountPoint);
-        }
-    }
-
     RequestBarrier barrier() {
         return parts.cache.barrier;
     }
 
     GrownFiles grown() {
         return parts.cache.grown;
-    }
-
-    /** After the kernel has let go: readers end, then everything it had is given back. */
-    private void finish(boolean forced) {
-        try {
-            parts.end(ending, forced);
-            LOG.log(System.Logger.Level.INFO, "{0} is unmounted{1}", mountPoint, forced ? " by force" : "");
-        } finally {
-            over.countDown();
-        }
-    }
-
-    private final class Events implements Lifecycle {
-        private volatile boolean isBroken;
-
-        @Override
-        public boolean interrupt(long unique) {
-            return parts.interrupts.interrupt(unique);
-        }
-
-        @Override
-        public void waits() {
-            parts.interrupts.waits();
-        }
-
-        @Override
-        public void destroyed(Exchange x) {
-            // FORGETs may still be executed by others; nothing else can be.
-            for (int i = 0; i < DESTROY_POLLS && othersBusy(x); i++) {
-                pause(DESTROY_POLL_NANOS);
-            }
-            ending.begin(true, parts::giveBack);
-            if (!ending.await(UMOUNT_NANOS)) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "umount of {0} returns before everything is written; this process goes on with it",
-                        mountPoint);
-            }
-        }
-
-        @Override
-        public void disconnected(boolean aborted) {
-            parts.session.disconnect();
-            synchronized (this) {
-                if (disconnected.getCount() == 0) {
-                    return;
-                }
-                disconnected.countDown();
-            }
-            boolean forced = !ending.hasBegun() && (aborted || isBroken || kernel.isBlockDevice() || isForced());
-            if (forced) {
-                // They have got an error.
-                parts.readers
-                        .all()
-                        .forEach(reader ->
-                                reader.kill(reader.exchange().inFlight().unique()));
-            }
-            startEnd(forced);
-        }
-
-        /** Not on this thread, which is a reader: the end waits for all readers. */
-        private void startEnd(boolean forced) {
-            for (int i = 0; i < END_POLLS; i++) {
-                try {
-                    host.threads().platform("fuse-end", () -> finish(forced));
-                    return;
-                } catch (OutOfMemoryError e) {
-                    // The machine has no more threads. Other readers end now and give theirs back.
-                    pause(END_POLL_NANOS);
-                }
-            }
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "{0} is not mounted any more, and no thread could be started to tidy up",
-                    mountPoint);
-            over.countDown();
-        }
-
-        /**
-         * With a block device an orderly end begins with DESTROY. Without one it looks like umount -f, but for callers
-         * who still wait, and the mount that is still in its place.
-         */
-        private boolean isForced() {
-            return parts.parked.count() > 0
-                    || parts.readers.all().stream()
-                            .anyMatch(reader ->
-                                    reader.exchange().inFlight().view().hasCallerInside())
-                    || kernel.isInPlace();
-        }
-
-        @Override
-        public void failed(Throwable failure) {
-            sessionEnd.failed(failure);
-        }
-
-        /** The host has logged it. Callers or other mounts may wait for that thread, so the mount ends. */
-        void threadFailed(Thread thread, Throwable failure) {
-            failed(failure);
-            isBroken = true;
-            force();
-        }
-
-        @Override
-        public void broken() {
-            isBroken = true;
-            kernel.force();
-        }
-
-        private boolean othersBusy(Exchange x) {
-            for (Reader reader : parts.readers.all()) {
-                if (reader.exchange() != x && reader.exchange().inFlight().unique() != 0) {
-                    return true;
-                }
-            }
-            return false;
-        }
     }
 }

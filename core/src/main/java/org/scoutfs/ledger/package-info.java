@@ -4,6 +4,7 @@
  *
  * <p>{@link org.scoutfs.ledger.Ledger} has the format. Each part of a mount keeps its own notes in it, as
  * {@link org.scoutfs.ledger.Records}. {@link org.scoutfs.ledger.LedgerFile} is the memory of a real daemon.
+ * {@link org.scoutfs.ledger.Takeover} sees to it that one daemon at a time has the mount.
  *
  * <p><b>Invariant.</b> The process may be killed between any two stores. So a record counts from the store of its first
  * word on, and a note is made before the message that depends on it is sent.

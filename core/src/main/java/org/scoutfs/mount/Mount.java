@@ -21,7 +21,6 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostTimer;
 import org.scoutfs.host.MountIdent;
 import org.scoutfs.host.Networks;
-import org.scoutfs.ledger.Ledger;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ConnectionStatus;
 import org.scoutfs.quorum.LeaderFinder;
@@ -99,28 +98,13 @@ public final class Mount implements AutoCloseable {
             Predicate<InetAddr> isLocalAddress,
             Consumer<Mount> made)
             throws FsException {
-        return open(host, meta, data, options, fenceView, isLocalAddress, made, null);
+        return open(host, meta, data, options, new Surroundings(fenceView, isLocalAddress, made, null));
     }
 
-    /**
-     * As the other, for a mount that may outlive its process (spec/fuse/restarts.md).
-     *
-     * @param ledger gets notes for a successor; null for none. If it is inherited, this mount goes on as its
-     *     predecessor, whose process has to have ended when {@code made} returns. The owner of caches is set and the
-     *     lookups are inherited by then, and the predecessor's open of the metadata device stays open
-     */
-    public static Mount open(
-            Host host,
-            Path meta,
-            Path data,
-            MountOptions options,
-            FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress,
-            Consumer<Mount> made,
-            @Nullable Ledger ledger)
+    /** As the other, also for a mount that may outlive its process. */
+    public static Mount open(Host host, Path meta, Path data, MountOptions options, Surroundings around)
             throws FsException {
-        VolumeDevices devices = VolumeDevices.open(meta, data, options.readOnly());
-        return start(host, devices, options, fenceView, isLocalAddress, made, ledger);
+        return start(host, VolumeDevices.open(meta, data, options.readOnly()), options, around);
     }
 
     /**
@@ -155,37 +139,22 @@ public final class Mount implements AutoCloseable {
             FenceRequests.View fenceView,
             Predicate<InetAddr> isLocalAddress)
             throws FsException {
-        return open(host, meta, data, options, fenceView, isLocalAddress, mount -> {}, null);
+        return open(host, meta, data, options, new Surroundings(fenceView, isLocalAddress, mount -> {}, null));
     }
 
-    static Mount open(
-            Host host,
-            BlockDevice meta,
-            BlockDevice data,
-            MountOptions options,
-            FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress,
-            Consumer<Mount> made,
-            @Nullable Ledger ledger)
+    static Mount open(Host host, BlockDevice meta, BlockDevice data, MountOptions options, Surroundings around)
             throws FsException {
-        return start(host, VolumeDevices.take(meta, data), options, fenceView, isLocalAddress, made, ledger);
+        return start(host, VolumeDevices.take(meta, data), options, around);
     }
 
-    private static Mount start(
-            Host host,
-            VolumeDevices devices,
-            MountOptions options,
-            FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress,
-            Consumer<Mount> made,
-            @Nullable Ledger ledger)
+    private static Mount start(Host host, VolumeDevices devices, MountOptions options, Surroundings around)
             throws FsException {
-        Mount mount = make(host, devices, options, fenceView, isLocalAddress, ledger);
+        Mount mount = make(host, devices, options, around);
         boolean done = false;
         try {
             MountIdent.call(mount.ident, () -> {
                 mount.threadFailures.setEnd(mount::threadFailed);
-                made.accept(mount);
+                around.made().accept(mount);
                 mount.parts.begin();
                 return mount;
             });
@@ -199,18 +168,12 @@ public final class Mount implements AutoCloseable {
     }
 
     /** Until there is a mount that can be closed, its devices are closed here. */
-    private static Mount make(
-            Host host,
-            VolumeDevices devices,
-            MountOptions options,
-            FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress,
-            @Nullable Ledger ledger)
+    private static Mount make(Host host, VolumeDevices devices, MountOptions options, Surroundings around)
             throws FsException {
         boolean done = false;
         try {
-            long rid = LivingRid.of(host.random(), devices, ledger);
-            Mount mount = new Mount(host, devices, rid, options, fenceView, isLocalAddress, ledger);
+            long rid = LivingRid.of(host.random(), devices, around.ledger());
+            Mount mount = new Mount(host, devices, rid, options, around);
             done = true;
             return mount;
         } catch (OutOfMemoryError e) {
@@ -226,24 +189,22 @@ public final class Mount implements AutoCloseable {
         }
     }
 
-    private Mount(
-            Host machine,
-            VolumeDevices devices,
-            long rid,
-            MountOptions options,
-            FenceRequests.View fenceView,
-            Predicate<InetAddr> isLocalAddress,
-            @Nullable Ledger ledger) {
+    private Mount(Host machine, VolumeDevices devices, long rid, MountOptions options, Surroundings around) {
+        Predicate<InetAddr> isLocalAddress = around.isLocalAddress();
         long fsid = devices.superBlock().fsid();
         this.ident = ident(fsid, rid);
         Host host = machine.watchedBy(threadFailures, ident);
         this.openedNanos = host.clock().nanoTime();
-        this.context =
-                new MountContext(host, options, new Counters(), new Triggers(), devices, rid, isLocalAddress, ledger);
+        this.context = new MountContext(
+                host, options, new Counters(), new Triggers(), devices, rid, isLocalAddress, around.ledger());
         this.fences = new FenceRequests(
                 host.clock(),
                 new LocalFencing(
-                        host.clock(), devices.meta(), isLocalAddress, new KernelModuleMounts()::lacks, fenceView),
+                        host.clock(),
+                        devices.meta(),
+                        isLocalAddress,
+                        new KernelModuleMounts()::lacks,
+                        around.fenceView()),
                 counters().troubles());
         this.parts = new MountParts(context, fences, new ClientEvents() {
             @Override

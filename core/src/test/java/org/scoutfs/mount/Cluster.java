@@ -180,10 +180,7 @@ public final class Cluster implements AutoCloseable {
                     openedMeta,
                     openedData,
                     MountOptions.parse(options),
-                    new Agent(),
-                    address -> oneMachine,
-                    made -> begun = made,
-                    notes);
+                    new Surroundings(new Agent(), address -> oneMachine, made -> begun = made, notes));
         }
 
         /** The mount, also while it waits to join. */

@@ -52,11 +52,13 @@ record Fault(int number, long atMillis, Kind kind, int node, int other, int amou
         UNMOUNT,
         /** Merges, compactions and commits are due at once. */
         MAINTENANCE,
-        /** A daemon is killed, and another one takes its mount over. */
+        /**
+         * A daemon or its successor is killed. With an odd amount it goes on writing for so many tenths of a second.
+         */
         KILL,
-        /** The same right after a write of metadata. */
+        /** A daemon is killed right after a write of metadata. */
         KILL_AT_WRITE,
-        /** A daemon commits and ends, and another one takes its mount over: nothing may be lost. */
+        /** A successor starts, the daemon commits and ends, and the successor takes over: nothing may be lost. */
         HAND_OVER;
 
         /** Only for mounts that keep a ledger. */

@@ -13,6 +13,7 @@ import org.scoutfs.vfs.Vfs;
 /** Causes faults and takes them away. From the thread outside of the simulation. */
 final class Faults {
     private static final long LONGEST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final double LOST = 0.3;
     private static final double DOUBLED = 0.2;
 
@@ -22,6 +23,7 @@ final class Faults {
 
     private final Cluster cluster;
     private final List<Cluster.Node> nodes;
+    private final List<Daemons> daemons;
     private final Crowd crowd;
     private final Set<Cluster.Node> dead = new HashSet<>();
     private final Set<Cluster.Node> leaving = new HashSet<>();
@@ -34,7 +36,9 @@ final class Faults {
     private boolean full;
     private boolean crowded;
 
-    Faults(Cluster cluster, List<Cluster.Node> nodes, Crowd crowd) {
+    /** @param daemons of each node */
+    Faults(Cluster cluster, List<Cluster.Node> nodes, List<Daemons> daemons, Crowd crowd) {
+        this.daemons = daemons;
         this.crowd = crowd;
         this.cluster = cluster;
         this.nodes = nodes;
@@ -108,9 +112,12 @@ final class Faults {
             }
             case UNMOUNT -> leave(node);
             case MAINTENANCE -> maintain();
-            case KILL -> node.killDaemon();
+            case KILL -> daemons.get(fault.node()).kill(fault.amount() % 2 * fault.amount() * LINGER_NANOS);
             case KILL_AT_WRITE -> node.killDaemonAfterWrites(fault.amount());
-            case HAND_OVER -> handingOver.add(node);
+            case HAND_OVER -> {
+                daemons.get(fault.node()).startSuccessor();
+                handingOver.add(node);
+            }
         }
     }
 
@@ -139,6 +146,7 @@ final class Faults {
     /** Network and disks are as they should be. Who is dead stays so. */
     void end() {
         handingOver.clear();
+        daemons.forEach(Daemons::callOff);
         cluster.simulation.net().heal();
         cluster.simulation.net().datagramFaults(0, 0);
         cluster.simulation.net().delays(Cluster.SHORTEST_DELAY_NANOS, Cluster.LONGEST_DELAY_NANOS);

@@ -38,7 +38,11 @@ class MistakesTest {
                         "dropPages",
                         Edit.LEFT_OUT),
                 found(2, "crash", "an orphan is forgotten", "fs/Removal.tryRemove", "createForce", Edit.LEFT_OUT),
-                found(5, "torture", "a farewell is answered early", "server/Farewells.pass", "reclaim", Edit.LEFT_OUT));
+                found(5, "torture", "a farewell is answered early", "server/Farewells.pass", "reclaim", Edit.LEFT_OUT),
+                found(1, "restart", "a successor does not wait", "ledger/Takeover.takeMount", "take", Edit.TRUE),
+                found(4, "restart", "a stuck daemon is passed", "ledger/Takeover.awaitEnd", "takeMount", Edit.TRUE),
+                found(1, "succeed", "a lock is not noted", "lock/LockNotes.granted", "note", Edit.LEFT_OUT),
+                found(1, "succeed", "a stop is not recorded", "quorum/Predecessor.stop", "write", Edit.LEFT_OUT));
     }
 
     private static Arguments found(int seed, String by, String name, String where, String call, Edit edit) {

@@ -39,7 +39,7 @@ final class Run implements AutoCloseable {
     private final Watch watch = new Watch();
     private final List<Cluster.Node> nodes = new ArrayList<>();
     private final Programs programs;
-    private final Guardians guardians;
+    private final List<Daemons> daemons = new ArrayList<>();
 
     Run(Plan plan, Consumer<String> log) throws Exception {
         this.plan = plan;
@@ -49,11 +49,11 @@ final class Run implements AutoCloseable {
         this.cluster = new Cluster(plan.seed(), members, FORMAT_VERSION, Crowd.metaBytes(plan.mounts()));
         for (int i = 0; i < plan.mounts(); i++) {
             nodes.add(i < members ? cluster.member(i) : cluster.client());
+            daemons.add(new Daemons(nodes.getLast(), plan.seed() * plan.mounts() + i, this::tell));
         }
         this.crowd = new Crowd(cluster, plan.mounts());
-        this.faults = new Faults(cluster, nodes, crowd);
+        this.faults = new Faults(cluster, nodes, daemons, crowd);
         this.programs = new Programs(Plan.groups(plan.mounts()), faults, this::tell);
-        this.guardians = new Guardians(faults, plan.seed(), this::tell);
         cluster.lasting = plan.restarts();
     }
 
@@ -145,7 +145,7 @@ final class Run implements AutoCloseable {
     /** Faults are over: everybody gets on, and all mounts show what has to be there. */
     private void end() throws Exception {
         if (plan.restarts()) {
-            await(Guardians.SUCCEEDING);
+            await(Daemons.SUCCEEDING);
         }
         if (faults.mayBeFull()) {
             await("filling");
@@ -296,7 +296,7 @@ final class Run implements AutoCloseable {
         crowd.sweepUp();
         boolean any = false;
         for (Cluster.Node node : nodes) {
-            if (node.isMounted() && node.isCut() && !guardians.isRestarting(node)) {
+            if (node.isMounted() && node.isCut() && !isRestarting(node)) {
                 faults.kill(node);
                 tell(node.name + " is dead");
                 any = true;
@@ -352,17 +352,21 @@ final class Run implements AutoCloseable {
     }
 
     private void guard() throws Exception {
-        for (Cluster.Node node : nodes) {
-            guardians.look(node, virtualNanos());
+        for (Daemons ofHost : daemons) {
+            ofHost.look(virtualNanos(), faults);
         }
         if (!faults.mayFence() && !cluster.fenced.isEmpty()) {
             throw new Finding("daemons were only replaced, and a mount is fenced: " + cluster.fenced);
         }
     }
 
+    private boolean isRestarting(Cluster.Node node) {
+        return daemons.get(nodes.indexOf(node)).isRestarting();
+    }
+
     private void mountMissing() throws Exception {
         List<Cluster.Node> missing = nodes.stream()
-                .filter(node -> !node.isMounted() && !guardians.isRestarting(node))
+                .filter(node -> !node.isMounted() && !isRestarting(node))
                 .toList();
         if (!missing.isEmpty()) {
             cluster.together(missing.stream().map(Run::mount).toList(), PATIENCE_SECONDS);

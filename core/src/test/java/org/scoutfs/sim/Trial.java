@@ -3,6 +3,7 @@ package org.scoutfs.sim;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.mount.CrashesTest;
 import org.scoutfs.mount.PowerCutTest;
+import org.scoutfs.mount.SuccessorTest;
 
 /** What {@link MistakesTest} tries with an engine that has a mistake. @return what was found, or null */
 final class Trial {
@@ -13,6 +14,21 @@ final class Trial {
 
     static @Nullable String torture(long seed) throws Exception {
         return Outcome.of(Plan.of(seed, MOUNTS, CHANGES)).finding();
+    }
+
+    static @Nullable String restart(long seed) throws Exception {
+        return Outcome.of(Plan.withRestarts(seed, MOUNTS, CHANGES)).finding();
+    }
+
+    /** Its tests do the same with every seed. */
+    static @Nullable String succeed(long seed) throws Exception {
+        try {
+            new SuccessorTest().hasTheLocksOfItsPredecessor();
+            new SuccessorTest().nextLeaderDoesNotFenceIt();
+            return null;
+        } catch (AssertionError e) {
+            return e.toString();
+        }
     }
 
     static @Nullable String crash(long seed) throws Exception {

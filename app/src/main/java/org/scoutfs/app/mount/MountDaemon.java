@@ -36,6 +36,7 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOption;
 import org.scoutfs.mount.MountOptions;
+import org.scoutfs.mount.Surroundings;
 
 /** One mount from start to end: volume, FUSE, control directory. The process that runs it never touches the mount. */
 final class MountDaemon {
@@ -128,8 +129,7 @@ final class MountDaemon {
         if (file == null || ledger == null || succession == null || !(mount.metaDevice() instanceof FileDevice meta)) {
             return null;
         }
-        file.take(LedgerFile.Role.DAEMON);
-        ledger.set(Ledger.Word.PID, ProcessHandle.current().pid());
+        new DaemonProcesses(file, ledger).take(LedgerFile.Role.DAEMON);
         return new Keeper.Estate(new Heirlooms(mounted.descriptor(), file, meta.descriptor()), ledger, succession);
     }
 
@@ -192,9 +192,8 @@ final class MountDaemon {
             made.accept(mount);
             early.made(mount);
         };
-        Mount mount = MountIdent.call(
-                NO_VOLUME_YET,
-                () -> Mount.open(host, metaPath(), dataPath, options, early, MountDaemon::isLocal, begins, ledger));
+        Surroundings around = new Surroundings(early, MountDaemon::isLocal, begins, ledger);
+        Mount mount = MountIdent.call(NO_VOLUME_YET, () -> Mount.open(host, metaPath(), dataPath, options, around));
         ending.joined();
         return mount;
     }

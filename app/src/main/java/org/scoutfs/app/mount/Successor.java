@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.ProcessEnd;
 import org.scoutfs.common.mounts.DeadMounts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.counter.Troubles;
@@ -25,6 +23,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.MountIdent;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
+import org.scoutfs.ledger.Takeover;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
@@ -56,11 +55,6 @@ final class Successor {
     /** A leader has a mount fenced 20 s after it has lost its connection, perhaps by a script that kills the daemon. */
     private static final long IN_TOUCH_SECONDS = 18;
 
-    /** A killed process that is still there after this time has a thread that waits for a request. */
-    private static final long STUCK_NANOS = 1_000_000_000;
-
-    private static final long END_SECONDS = 30;
-    private static final long PAUSE_NANOS = 1_000_000;
     private static final long RESTARTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final MountDaemon daemon;
@@ -136,7 +130,13 @@ final class Successor {
     }
 
     private void takeOver(Host host) throws FsException, IOException {
-        boolean ended = awaitDeath();
+        Takeover takeover = new Takeover(new DaemonProcesses(heirlooms.ledgerFile(), ledger), host.clock());
+        Takeover.Result wait = takeover.awaitDeath(predecessor);
+        switch (wait) {
+            case NEEDLESS -> DaemonProcess.halt(0);
+            case BLOCKED -> throw new GivenUp("an earlier successor does not end");
+            case TAKEN, STUCK -> {}
+        }
         long sinceNanos = System.nanoTime();
         KernelMount kernel = judge();
         checkDevice();
@@ -146,52 +146,15 @@ final class Successor {
         EarlyControl early = daemon.earlyControl(host);
         Mount mount = daemon.open(host, early, ledger, made -> {
             fuse = daemon.inherit(host, made, kernel, ledger, sinceNanos);
-            awaitEnd(ended, Objects.requireNonNull(fuse.succession()));
+            if (wait == Takeover.Result.STUCK) {
+                awaitEnd(takeover, Objects.requireNonNull(fuse.succession()));
+            }
         });
         early.close();
         MountIdent.call(mount.ident(), () -> {
             serve(host, mount, Objects.requireNonNull(fuse));
             return mount;
         });
-    }
-
-    /**
-     * Returns when no thread of another daemon runs any more, and no other successor is at work.
-     *
-     * @return whether its process has ended, too
-     */
-    private boolean awaitDeath() {
-        LedgerFile file = heirlooms.ledgerFile();
-        for (long lived = System.nanoTime(); ; LockSupport.parkNanos(PAUSE_NANOS)) {
-            boolean alone = file.take(LedgerFile.Role.SUCCESSOR);
-            if (alone && takeMount()) {
-                return true;
-            }
-            long holder = ledger.get(Ledger.Word.PID);
-            if (lives(holder)) {
-                lived = System.nanoTime();
-                if (holder != predecessor && alone) {
-                    DaemonProcess.halt(0);
-                }
-            } else if (alone && System.nanoTime() - lived > STUCK_NANOS) {
-                return false;
-            } else if (System.nanoTime() - lived > TimeUnit.SECONDS.toNanos(END_SECONDS)) {
-                throw new GivenUp("an earlier successor does not end");
-            }
-        }
-    }
-
-    private boolean takeMount() {
-        boolean taken = heirlooms.ledgerFile().take(LedgerFile.Role.DAEMON);
-        if (taken) {
-            ledger.set(Ledger.Word.PID, ProcessHandle.current().pid());
-        }
-        return taken;
-    }
-
-    private static boolean lives(long pid) {
-        List<String> stat = ProcessEnd.stat(pid);
-        return !stat.isEmpty() && !List.of("Z", "X").contains(stat.get(ProcessEnd.STATE));
     }
 
     /** Whether the mount is to go on. @return its connection */
@@ -227,18 +190,11 @@ final class Successor {
     }
 
     /** Nothing is written, and no message is sent, before the last thread of the predecessor has ended. */
-    private void awaitEnd(boolean ended, Succession succession) {
-        if (ended) {
-            return;
-        }
+    private static void awaitEnd(Takeover takeover, Succession succession) {
         LOG.log(System.Logger.Level.WARNING, "the dead daemon waits for a page: requests for pages fail until it ends");
         succession.failPageRequests(true);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
-        while (!takeMount()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new GivenUp("the process of its dead daemon does not end; a device may not answer");
-            }
-            LockSupport.parkNanos(PAUSE_NANOS);
+        if (!takeover.awaitEnd()) {
+            throw new GivenUp("the process of its dead daemon does not end; a device may not answer");
         }
         succession.failPageRequests(false);
     }

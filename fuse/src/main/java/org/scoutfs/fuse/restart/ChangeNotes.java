@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.fs.LongTable;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.Records;
@@ -36,6 +37,12 @@ final class ChangeNotes {
     private static final long TOLD_AT_WRITE = -2;
     private static final int STRIPES = 16;
 
+    /** Inodes whose numbers follow one another are mostly changed together, so they share an entry of the table. */
+    private static final int RUN = 32;
+
+    /** Losses of earlier crashes are kept while there are no more than these in all: most files are never synced. */
+    static final int MOST_UNTOLD = 100_000;
+
     private final Records records;
     private final List<Stripe> stripes =
             Stream.generate(Stripe::new).limit(STRIPES).toList();
@@ -43,9 +50,19 @@ final class ChangeNotes {
 
     /** Guards itself and its records, which are all of one transaction. */
     private static final class Stripe {
-        LongTable<MemorySegment> changed = new LongTable<>();
+        LongTable<@Nullable MemorySegment[]> runs = new LongTable<>();
         long seq;
         long stamp;
+
+        @Nullable
+        MemorySegment[] run(long ino) {
+            @Nullable MemorySegment[] run = runs.get(ino / RUN);
+            if (run == null) {
+                run = new @Nullable MemorySegment[RUN];
+                runs.put(ino / RUN, run);
+            }
+            return run;
+        }
     }
 
     ChangeNotes(Ledger ledger) {
@@ -66,10 +83,12 @@ final class ChangeNotes {
                 .map(Records::key)
                 .collect(Collectors.toSet());
         lost.accept(inos::contains);
+        int room = MOST_UNTOLD - inos.size();
         for (MemorySegment record : all) {
             long seq = record.get(JAVA_LONG, SEQ);
-            if ((seq == openSeq || seq < 0) && untold.putIfAbsent(Records.key(record), record) == null) {
-                record.set(JAVA_LONG, SEQ, inos.contains(Records.key(record)) ? LOST : seq);
+            boolean now = inos.contains(Records.key(record));
+            if ((now || (seq < 0 && room-- > 0)) && untold.putIfAbsent(Records.key(record), record) == null) {
+                record.set(JAVA_LONG, SEQ, now ? LOST : seq);
             } else {
                 records.free(record);
             }
@@ -85,24 +104,27 @@ final class ChangeNotes {
                 clear(stripe);
                 stripe.seq = seq;
             }
-            MemorySegment record = stripe.changed.get(ino);
+            @Nullable MemorySegment[] run = stripe.run(ino);
+            MemorySegment record = run[place(ino)];
             if (record == null) {
                 record = records.take();
                 record.set(JAVA_LONG, SEQ, stripe.seq);
                 Records.publish(record, ino);
-                stripe.changed.put(ino, record);
+                run[place(ino)] = record;
             }
             record.set(JAVA_LONG, STAMP, ++stripe.stamp);
         }
     }
 
     private void clear(Stripe stripe) {
-        if (stripe.changed.size() > 0) {
-            for (long ino : stripe.changed.keys()) {
-                records.free(Objects.requireNonNull(stripe.changed.get(ino)));
+        for (long key : stripe.runs.keys()) {
+            for (MemorySegment record : Objects.requireNonNull(stripe.runs.get(key))) {
+                if (record != null) {
+                    records.free(record);
+                }
             }
-            stripe.changed = new LongTable<>();
         }
+        stripe.runs = new LongTable<>();
     }
 
     /** For {@link #synced}, before the sync. */
@@ -117,9 +139,10 @@ final class ChangeNotes {
     void synced(long ino, long stamp) {
         Stripe stripe = stripe(ino);
         synchronized (stripe) {
-            MemorySegment record = stripe.changed.get(ino);
-            if (record != null && record.get(JAVA_LONG, STAMP) <= stamp) {
-                stripe.changed.remove(ino);
+            @Nullable MemorySegment[] run = stripe.runs.get(ino / RUN);
+            MemorySegment record = run == null ? null : run[place(ino)];
+            if (run != null && record != null && record.get(JAVA_LONG, STAMP) <= stamp) {
+                run[place(ino)] = null;
                 records.free(record);
             }
         }
@@ -158,6 +181,10 @@ final class ChangeNotes {
     }
 
     private Stripe stripe(long ino) {
-        return stripes.get((int) ino & STRIPES - 1);
+        return stripes.get(LongTable.hash(ino / RUN) >>> 16 & STRIPES - 1);
+    }
+
+    private static int place(long ino) {
+        return (int) ino & RUN - 1;
     }
 }

@@ -4,14 +4,15 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.file.Handle;
@@ -45,7 +46,9 @@ final class HandleNotes {
 
     private final Records records;
     private final OpenFiles files;
-    private final Map<Long, MemorySegment> byNumber = new ConcurrentHashMap<>();
+
+    /** Numbers of handles are small and are given again, so each keeps its record. Changed under the monitor. */
+    private volatile @Nullable MemorySegment[] byNumber = new MemorySegment[0];
 
     /** Numbers of the inherited ones that are still open, by node id. */
     @GuardedBy("this")
@@ -66,7 +69,7 @@ final class HandleNotes {
             long node = record.get(JAVA_LONG, NODE);
             Handle handle = open(vfs, record);
             files.handles.put(fh, handle);
-            byNumber.put(fh, record);
+            put(fh, record);
             inherited.computeIfAbsent(node, _ -> new HashSet<>()).add(fh);
             if (!handle.directory) {
                 regular.add(handle.ino());
@@ -89,13 +92,28 @@ final class HandleNotes {
         return handle;
     }
 
+    private synchronized MemorySegment put(long fh, MemorySegment record) {
+        @Nullable
+        MemorySegment[] all = fh < byNumber.length ? byNumber : Arrays.copyOf(byNumber, Math.toIntExact(2 * fh + 1));
+        all[(int) fh] = record;
+        byNumber = all;
+        return record;
+    }
+
+    /** Its key is 0 while no file is open under that number. */
+    private @Nullable MemorySegment find(long fh) {
+        @Nullable MemorySegment[] all = byNumber;
+        return fh >= 0 && fh < all.length ? all[(int) fh] : null;
+    }
+
     private static boolean has(MemorySegment record, long mark) {
         return (record.get(JAVA_LONG, MARKS) & mark) != 0;
     }
 
     /** The reply in hand gives this one. */
     void opened(long fh, long node, Handle handle) {
-        MemorySegment record = byNumber.computeIfAbsent(fh, _ -> records.take());
+        MemorySegment used = find(fh);
+        MemorySegment record = used != null ? used : put(fh, records.take());
         record.set(JAVA_LONG, NODE, node);
         record.set(JAVA_LONG, FLAGS, handle.file.flags());
         record.set(JAVA_LONG, MARKS, (handle.directory ? DIRECTORY : 0) | (handle.direct ? DIRECT : 0));
@@ -104,8 +122,8 @@ final class HandleNotes {
 
     /** Before its number can be given again. */
     void releases(long fh) {
-        MemorySegment record = byNumber.remove(fh);
-        if (record == null) {
+        MemorySegment record = find(fh);
+        if (record == null || Records.key(record) == 0) {
             return;
         }
         if (anyInherited) {
@@ -115,7 +133,7 @@ final class HandleNotes {
                 anyInherited = !inherited.isEmpty();
             }
         }
-        records.free(record);
+        Records.publish(record, 0);
     }
 
     /**
@@ -142,8 +160,8 @@ final class HandleNotes {
 
     /** Each program that has one of these inodes open is to be told. No request is executed meanwhile. */
     void lose(LongPredicate inos) {
-        for (MemorySegment record : byNumber.values()) {
-            if (inos.test(NodeId.ino(record.get(JAVA_LONG, NODE)))) {
+        for (MemorySegment record : byNumber) {
+            if (record != null && Records.key(record) != 0 && inos.test(NodeId.ino(record.get(JAVA_LONG, NODE)))) {
                 record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) | UNTOLD | UNTOLD_AT_WRITE);
             }
         }
@@ -160,8 +178,8 @@ final class HandleNotes {
     }
 
     private boolean take(long fh, long marks) {
-        MemorySegment record = anyInherited ? byNumber.get(fh) : null;
-        if (record == null || !has(record, marks)) {
+        MemorySegment record = anyInherited ? find(fh) : null;
+        if (record == null || Records.key(record) == 0 || !has(record, marks)) {
             return false;
         }
         record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) & ~marks);

@@ -52,6 +52,19 @@ class ChangeNotesTest {
     }
 
     @Test
+    void earlierLossesGiveWayToNewOnes() throws FsException {
+        int most = ChangeNotes.MOST_UNTOLD;
+        LongStream.range(10, 10 + most).forEach(ino -> notes.changed(ino, 7));
+        crash(7);
+        notes.changed(1, 8);
+
+        crash(8);
+
+        assertThat(told()).containsExactly(1L);
+        assertThat(LongStream.range(10, 10 + most).filter(notes::tell).count()).isEqualTo(most - 1);
+    }
+
+    @Test
     void lossOutlivesFurtherCrashesUntilASyncTellsIt() throws FsException {
         notes.changed(1, 7);
         crash(7);

@@ -28,24 +28,16 @@ class RestartIT {
         on-purpose    | transport=auto
         crashes       | transport=auto
         crashes-close | transport=device,close_errors
+        defect        | transport=auto
         given-up      | exclusive
         """)
     void programsGoOn(String story, String options) throws Exception {
         Programs.require("python3", "flock", "truncate", "umount");
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             volume.mountLasting(options);
-            List<String> command = new ArrayList<>(List.of(
-                    Programs.python(),
-                    Programs.resource("restarted.py", dir).toString(),
-                    story,
-                    volume.mountPoint().toString(),
-                    volume.meta().toString()));
-            command.addAll(CommandJvm.command());
+            Defect.writeJar(dir.resolve("defect.jar"));
             try {
-                Programs.Result result = Programs.run(600, command);
-                assertThat(result.exitCode())
-                        .as("%s%s", result.output(), Files.readString(volume.log()))
-                        .isZero();
+                tell(story, volume, dir);
                 if (story.equals("given-up")) {
                     assertThat(volume.log()).content().contains("gets no further daemon", "died three times");
                     volume.removeDeadMount();
@@ -62,5 +54,22 @@ class RestartIT {
             }
             volume.check();
         }
+    }
+
+    /** @param variables as NAME=VALUE */
+    static void tell(String story, TestVolume volume, Path dir, String... variables) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env"));
+        command.addAll(List.of(variables));
+        command.addAll(List.of(
+                Programs.python(),
+                Programs.resource("restarted.py", dir).toString(),
+                story,
+                volume.mountPoint().toString(),
+                volume.meta().toString()));
+        command.addAll(CommandJvm.command());
+        Programs.Result result = Programs.run(600, command);
+        assertThat(result.exitCode())
+                .as("%s%s", result.output(), Files.readString(volume.log()))
+                .isZero();
     }
 }

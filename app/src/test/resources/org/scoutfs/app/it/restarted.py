@@ -7,6 +7,7 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 import time
 
 story, mount, meta, *command = sys.argv[1:]
@@ -79,8 +80,8 @@ def restart():
 
 def held_through(replace):
     """All that a program can hold, and has synced."""
-    os.makedirs(replace.__name__ + "/listed")
-    os.chdir(replace.__name__)
+    os.chdir(tempfile.mkdtemp(dir="."))
+    os.mkdir("listed")
     for name in NAMES:
         os.close(os.open("listed/" + name, os.O_CREAT))
     opened, unlinked, archived = create("opened"), create("unlinked"), create("archived")
@@ -137,6 +138,7 @@ def on_purpose():
     assert read("unsynced") == b"store" + CONTENTS[5:]
 
     pid = fact("pid")
+    assert "1 second or more" in scoutfs("restart", "-t", "0", mount).stdout
     os.rename(meta, meta + ".away")
     refused = scoutfs("restart", mount)
     os.rename(meta + ".away", meta)
@@ -178,6 +180,35 @@ def crashes(at_close=False):
         print("nothing was lost")
 
 
+def defect():
+    """The request that ends one daemon is answered by the next."""
+    pid = fact("pid")
+    agent = os.path.dirname(meta) + "/defect.jar"
+    subprocess.run([os.path.dirname(command[0]) + "/jcmd", pid, "JVMTI.agent_load", agent], cwd="/", check=True)
+    os.symlink("target", "link")
+    assert os.readlink("link") == "target"
+    until(lambda: fact("pid") not in (None, pid))
+    assert "internal error in LocalVfs" in fact("troubles"), fact("troubles")
+    assert b"ArithmeticException" in read(os.path.dirname(meta) + "/daemon.log")
+
+
+def releases():
+    """The earlier release has mounted."""
+    earlier = os.environ["EARLIER"]
+
+    def is_earlier():
+        return os.path.dirname(earlier).encode() in read(f"/proc/{fact('pid')}/cmdline")
+
+    def go_back():
+        subprocess.run([earlier, "restart", mount], cwd="/", check=True)
+
+    assert is_earlier()
+    held_through(restart)
+    assert not is_earlier()
+    held_through(go_back)
+    assert is_earlier()
+
+
 def given_up():
     os.fsync(create("synced"))
     os.chdir("/")
@@ -191,4 +222,5 @@ def given_up():
 control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mountpoint")
                if error_of(read, path) is None and read(path).decode().strip() == mount)
 os.chdir(mount)
-{"on-purpose": on_purpose, "crashes": crashes, "crashes-close": lambda: crashes(True), "given-up": given_up}[story]()
+{"on-purpose": on_purpose, "crashes": crashes, "crashes-close": lambda: crashes(True), "defect": defect, "releases": releases,
+ "given-up": given_up}[story]()

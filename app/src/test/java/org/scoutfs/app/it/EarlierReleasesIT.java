@@ -1,0 +1,83 @@
+package org.scoutfs.app.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.app.mount.Unmount;
+import org.scoutfs.common.mounts.LocalMounts;
+
+/**
+ * This build takes mounts over from earlier ones, and hands them back. Each is built from the history of the clone. The
+ * list has the first commit of each format of the ledger, and the last release.
+ */
+@ParameterizedClass
+@ValueSource(strings = "ef2ba5f9")
+class EarlierReleasesIT {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String JAVA = "SCOUTFS_JAVA_HOME=" + System.getProperty("java.home");
+    private static final int PORT = 23780;
+
+    @Parameter
+    private String commit;
+
+    @TempDir
+    private Path dir;
+
+    private String earlier;
+
+    @BeforeEach
+    void build() throws IOException, InterruptedException {
+        Programs.require("python3", "flock", "truncate", "umount", "git", "mvn");
+        List<String> look = List.of("git", "-C", ROOT.toString(), "cat-file", "-e", commit);
+        assumeTrue(Programs.run(60, look).exitCode() == 0, "no clone with commit " + commit);
+        Path place = ROOT.resolve("app/target/releases").resolve(commit);
+        earlier = place.resolve("scoutfs").toString();
+        String script = """
+            if [ ! -e "$2/scoutfs" ]; then mkdir -p "$2"; git -C "$1" archive "$3" | tar -xC "$2"; fi
+            "$2/scoutfs" --help
+            """;
+        Programs.succeed(
+                900, List.of("env", JAVA, "sh", "-ec", script, "-", ROOT.toString(), place.toString(), commit));
+    }
+
+    @Test
+    void programsKeepWhatTheyHold() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            String place = volume.mountPoint().toString();
+            String options = "quorum_slot_nr=0,metadev_path=" + volume.meta();
+            String log = "--log=" + volume.log();
+            String data = volume.data().toString();
+            Programs.succeed(120, List.of("env", JAVA, earlier, "mount", log, "-o", options, data, place));
+            try {
+                RestartIT.tell("releases", volume, dir, JAVA, "EARLIER=" + earlier);
+                volume.unmount();
+            } finally {
+                if (LocalMounts.at(volume.mountPoint()) != null) {
+                    Unmount.unmount(volume.mountPoint(), new Unmount.How(true, true), 60);
+                }
+            }
+            volume.check();
+        }
+    }
+
+    /** Three mounts are upgraded one after the other, and go back. */
+    @Test
+    void releasesWorkInOneCluster() throws Exception {
+        String script = ROOT.resolve("conformance/restarts").toString();
+        String port = "--port=" + (PORT + 1);
+
+        String report = Programs.succeed(
+                900, List.of("env", JAVA, script, "--before", earlier, port, "--mounts=3", "--rounds=6", "--idle"));
+
+        assertThat(report).contains("6 restarts");
+    }
+}

@@ -194,7 +194,7 @@ public final class MountOptions {
         return restarts;
     }
 
-    /** Whether close(2) tells of changes that were lost with a daemon. */
+    /** Whether each close(2) tells of changes that were lost with a daemon, at any rate of opens. */
     public boolean closeErrors() {
         return closeErrors;
     }

@@ -35,16 +35,16 @@ final class Daemons {
     private final Cluster.Node node;
     private final Random random;
     private final Consumer<String> log;
-    private final Map<Role, Process> roles = new EnumMap<>(Role.class);
-    private final List<Process> waiting = new ArrayList<>();
+    private final Map<Role, Instance> roles = new EnumMap<>(Role.class);
+    private final List<Instance> waiting = new ArrayList<>();
     private long pids;
-    private Process daemon = first();
+    private Instance daemon = first();
     private long inTouchNanos = NEVER;
 
     /** When the last thread of the killed daemon ends. */
     private long endNanos = NEVER;
 
-    private final class Process implements Takeover.Processes {
+    private final class Instance implements Takeover.Processes {
         final long pid = ++pids;
         boolean killed;
 
@@ -87,8 +87,8 @@ final class Daemons {
         this.log = log;
     }
 
-    private Process first() {
-        Process process = new Process();
+    private Instance first() {
+        Instance process = new Instance();
         roles.put(Role.DAEMON, process);
         return process;
     }
@@ -100,7 +100,7 @@ final class Daemons {
 
     /** A successor starts and waits for the end of the daemon. */
     void startSuccessor() {
-        Process process = new Process();
+        Instance process = new Instance();
         long predecessor = daemon.pid;
         long startNanos = random.nextLong(1 + random.nextLong(LONGEST_START_NANOS));
         waiting.add(process);
@@ -110,7 +110,7 @@ final class Daemons {
     /** A daemon that has not handed over goes on, without its successors. */
     void callOff() {
         if (!daemon.killed && !node.hasLeftLedger()) {
-            List.copyOf(waiting).forEach(Process::end);
+            List.copyOf(waiting).forEach(Instance::end);
         }
     }
 
@@ -171,7 +171,7 @@ final class Daemons {
         }
         if (!node.hasLeftLedger()) {
             // The host is dead. Its next mount has a first daemon.
-            List.copyOf(waiting).forEach(Process::end);
+            List.copyOf(waiting).forEach(Instance::end);
             daemon = first();
         }
     }
@@ -180,7 +180,7 @@ final class Daemons {
         return !node.isPaused() && node.get().client().connections().stream().anyMatch(ConnectionStatus::greeted);
     }
 
-    private void succeed(Process process, long predecessor, long startNanos) {
+    private void succeed(Instance process, long predecessor, long startNanos) {
         boolean serves = false;
         try {
             node.host.clock().sleep(startNanos);
@@ -207,7 +207,7 @@ final class Daemons {
         }
     }
 
-    private void serve(Process process) throws FsException {
+    private void serve(Instance process) throws FsException {
         if (!node.isCut()) {
             throw new AssertionError(
                     "two daemons of " + node.name + " can write: " + process.pid + " and the one before it");

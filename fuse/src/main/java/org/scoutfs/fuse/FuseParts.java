@@ -84,15 +84,7 @@ final class FuseParts {
         } else {
             slots = new RequestSlots(lasting.ledger(), negotiated.maxWriteBytes(), kernel.device());
             this.succession = new Succession(
-                    lasting.ledger(),
-                    vfs,
-                    files,
-                    cache,
-                    () -> allReaders(),
-                    slots,
-                    lasting.tellsAtClose(),
-                    host,
-                    counters);
+                    lasting.ledger(), vfs, files, cache, () -> allReaders(), slots, lasting.flushes(), host, counters);
         }
         this.session = new Session(
                 vfs, terms, files, cache, succession == null ? RequestWatch.NONE : succession, host, counters);

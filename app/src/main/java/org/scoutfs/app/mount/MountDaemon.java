@@ -27,6 +27,7 @@ import org.scoutfs.fuse.Transport;
 import org.scoutfs.fuse.mount.DeviceHeldException;
 import org.scoutfs.fuse.mount.DeviceMountedException;
 import org.scoutfs.fuse.mount.KernelMount;
+import org.scoutfs.fuse.restart.Flushes;
 import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.MountIdent;
@@ -207,7 +208,7 @@ final class MountDaemon {
                     mount.vfs(),
                     directory,
                     fuseOptions(mount.dataDevice().isBlockSpecial()),
-                    ledger == null ? null : new Lasting(ledger, options.closeErrors()),
+                    ledger == null ? null : lasting(ledger),
                     ending.of(mount),
                     watched(machine, mount),
                     mount.counters());
@@ -226,7 +227,7 @@ final class MountDaemon {
                     mount.vfs(),
                     Objects.requireNonNull(kernel.entry()).directory(),
                     fuseOptions(kernel.isBlockDevice()),
-                    new Lasting(ledger, options.closeErrors()),
+                    lasting(ledger),
                     sinceNanos,
                     ending.of(mount),
                     watched(machine, mount),
@@ -234,6 +235,13 @@ final class MountDaemon {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private Lasting lasting(Ledger ledger) {
+        if (!options.restarts()) {
+            return new Lasting(ledger, Flushes.Policy.NONE);
+        }
+        return new Lasting(ledger, options.closeErrors() ? Flushes.Policy.ALL : Flushes.Policy.RATIONED);
     }
 
     private static Host watched(Host machine, Mount mount) {

@@ -147,12 +147,18 @@ def on_purpose():
     os.fsync(create("afterwards"))
 
 
-def losses(at_close):
+def hurried():
+    """Far more files than a thread's ration of FLUSH requests."""
+    return [os.open("hurried", os.O_WRONLY | os.O_CREAT) for _ in range(500)][-10:]
+
+
+def losses(every_close):
     """Returns False if the commit that is due every ten seconds has come in between."""
     synced, written, mapped, closed, appended = files = [create(f"file{i}", b"synced") for i in range(5)]
     mapping = mmap.mmap(mapped, 0)
+    late = hurried()
     commit()
-    for fd in files[1:]:
+    for fd in files[1:] + late:
         os.write(fd, CONTENTS)
     os.mkdir("undone")
 
@@ -165,8 +171,10 @@ def losses(at_close):
     assert error_of(os.fsync, synced) is None
     assert [error_of(os.fsync, written) for _ in range(2)] == ["EIO", None]
     assert [error_of(mapping.flush) for _ in range(2)] == ["EIO", None]
-    assert error_of(os.close, closed) == ("EIO" if at_close else None)
-    assert [error_of(os.write, appended, b"x") for _ in range(2)] == [None if at_close else "EIO", None]
+    assert error_of(os.close, closed) == "EIO"
+    assert error_of(os.write, appended, b"x") is None
+    told = {(error_of(os.write, fd, b"x"), error_of(os.write, fd, b"x"), error_of(os.close, fd)) for fd in late}
+    assert told - {(None, None, "EIO")} == (set() if every_close else {("EIO", None, None)}), told
     assert [error_of(os.fsync, appended) for _ in range(2)] == ["EIO", None]
     # As the checkpointer of a database does it.
     assert [error_of(os.fsync, os.open("file3", os.O_RDONLY)) for _ in range(2)] == ["EIO", None]
@@ -174,9 +182,9 @@ def losses(at_close):
     return True
 
 
-def crashes(at_close=False):
+def crashes(every_close=False):
     held_through(kill)
-    if not losses(at_close):
+    if not losses(every_close):
         print("nothing was lost")
 
 

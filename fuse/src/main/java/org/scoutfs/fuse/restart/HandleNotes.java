@@ -31,7 +31,8 @@ import org.scoutfs.vfs.Vfs;
  *   0   8 fh
  *   8   8 node id
  *  16   8 flags of open(2)
- *  24   8 1: a directory, 2: past the page cache, 4: a sync is still to tell of lost changes, 8: a write, too
+ *  24   8 1: a directory, 2: past the page cache, 4: a sync is still to tell of lost changes, 8: a write, too,
+ *         16: its close sends a FLUSH
  * </pre>
  */
 final class HandleNotes {
@@ -43,6 +44,7 @@ final class HandleNotes {
     private static final long DIRECT = 2;
     private static final long UNTOLD = 4;
     private static final long UNTOLD_AT_WRITE = 8;
+    private static final long FLUSHED = 16;
 
     private final Records records;
     private final OpenFiles files;
@@ -111,12 +113,15 @@ final class HandleNotes {
     }
 
     /** The reply in hand gives this one. */
-    void opened(long fh, long node, Handle handle) {
+    void opened(long fh, long node, Handle handle, boolean flushed) {
         MemorySegment used = find(fh);
         MemorySegment record = used != null ? used : put(fh, records.take());
         record.set(JAVA_LONG, NODE, node);
         record.set(JAVA_LONG, FLAGS, handle.file.flags());
-        record.set(JAVA_LONG, MARKS, (handle.directory ? DIRECTORY : 0) | (handle.direct ? DIRECT : 0));
+        record.set(
+                JAVA_LONG,
+                MARKS,
+                (handle.directory ? DIRECTORY : 0) | (handle.direct ? DIRECT : 0) | (flushed ? FLUSHED : 0));
         Records.publish(record, fh);
     }
 
@@ -162,7 +167,8 @@ final class HandleNotes {
     void lose(LongPredicate inos) {
         for (MemorySegment record : byNumber) {
             if (record != null && Records.key(record) != 0 && inos.test(NodeId.ino(record.get(JAVA_LONG, NODE)))) {
-                record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) | UNTOLD | UNTOLD_AT_WRITE);
+                long untold = has(record, FLUSHED) ? UNTOLD : UNTOLD | UNTOLD_AT_WRITE;
+                record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) | untold);
             }
         }
     }

@@ -40,7 +40,7 @@ final class Notes {
 
     private final Vfs vfs;
     private final OpenFiles files;
-    private final boolean tellsAtClose;
+    private final Flushes flushes;
     private final Counter told;
 
     /** A crash has lost changes, and no caller of syncfs(2) was told. */
@@ -49,13 +49,13 @@ final class Notes {
     /** {@link ChangeNotes#stamp} before the sync that a reader executes. */
     private final ThreadLocal<long[]> syncing = ThreadLocal.withInitial(() -> new long[1]);
 
-    Notes(Ledger ledger, Vfs vfs, OpenFiles files, boolean tellsAtClose, Counters counters) {
+    Notes(Ledger ledger, Vfs vfs, OpenFiles files, Flushes flushes, Counters counters) {
         this.lookups = new LookupNotes(ledger);
         this.handles = new HandleNotes(ledger, files);
         this.changes = new ChangeNotes(ledger);
         this.vfs = vfs;
         this.files = files;
-        this.tellsAtClose = tellsAtClose && !files.opensUnasked();
+        this.flushes = flushes;
         this.told = counters.get("fuse_losses_told");
     }
 
@@ -74,7 +74,7 @@ final class Notes {
             case Opcode.RELEASE, Opcode.RELEASEDIR -> handles.releases(r.int64(ReleaseIn.FH));
             case Opcode.WRITE -> {
                 // Where close(2) sends no request, this is the last chance of a program that never syncs.
-                tells = !tellsAtClose && !writesBack(r) && tellAtWrite(r.int64(WriteIn.FH), x.ino());
+                tells = !writesBack(r) && tellAtWrite(r.int64(WriteIn.FH), x.ino());
                 if (isSynchronous(x)) {
                     syncing.get()[0] = changes.stamp(x.ino());
                 }
@@ -132,11 +132,13 @@ final class Notes {
 
     private void opened(Exchange x, int length) throws FsException {
         Handle handle = files.handles.get(x.givenHandle());
-        handles.opened(
-                x.givenHandle(),
-                x.givenNode() != 0 ? x.givenNode() : x.request().nodeId(),
-                handle);
-        if (tellsAtClose && handle.writable != null) {
+        // In Linux 6.12 a close with FLUSH waits for other writers, and they may wait for the agent that closes.
+        boolean flushed = handle.writable != null
+                && !handle.file.hadOfflineContents()
+                && flushes.grant(x.request().pid());
+        long node = x.givenNode() != 0 ? x.givenNode() : x.request().nodeId();
+        handles.opened(x.givenHandle(), node, handle, flushed);
+        if (flushed) {
             int at = length - OpenOut.SIZE + OpenOut.OPEN_FLAGS;
             x.reply().put32(at, x.reply().body().get(ValueLayout.JAVA_INT, at) & ~OpenOut.NOFLUSH);
         }

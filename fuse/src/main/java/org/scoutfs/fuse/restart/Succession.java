@@ -76,7 +76,6 @@ public final class Succession implements RequestWatch {
     private long[] inheritedFiles = {};
     private long namesEndNanos;
 
-    /** @param tellsAtClose close(2) of a file that is open for writing sends a request, and so can fail */
     public Succession(
             Ledger ledger,
             Vfs vfs,
@@ -84,7 +83,7 @@ public final class Succession implements RequestWatch {
             KernelCache cache,
             ReaderList readers,
             RequestSlots slots,
-            boolean tellsAtClose,
+            Flushes.Policy flushes,
             Host host,
             Counters counters) {
         this.ledger = ledger;
@@ -93,7 +92,7 @@ public final class Succession implements RequestWatch {
         this.cache = cache;
         this.slots = slots;
         this.host = host;
-        this.notes = new Notes(ledger, vfs, files, tellsAtClose, counters);
+        this.notes = new Notes(ledger, vfs, files, new Flushes(flushes, host.clock()), counters);
         this.gate = new Gate(readers, ledger.isInherited() ? Gate.Level.EVERYTHING : Gate.Level.NOTHING);
         this.revocations = new HeldRevocations(cache, ledger.isInherited());
         this.lostLookups = new LostLookups(notes.lookups, cache.notifier, host.clock(), this::giveBack);

@@ -29,7 +29,11 @@ public class SuccessorTest {
 
     /** The kernel keeps its caches, which rest on these locks. */
     @Test
-    public void hasTheLocksOfItsPredecessor() throws Exception {
+    void hasTheLocksOfItsPredecessor() throws Exception {
+        keepLocks(seed);
+    }
+
+    public static void keepLocks(long seed) throws Exception {
         try (Cluster cluster = new Cluster(seed, 3)) {
             for (Cluster.Node node : mountMembers(cluster)) {
                 cluster.run(() -> {
@@ -55,9 +59,13 @@ public class SuccessorTest {
                 .toList();
     }
 
-    /** The successor of a leader is not heard, so it loses the election. */
     @Test
-    public void nextLeaderDoesNotFenceIt() throws Exception {
+    void nextLeaderDoesNotFenceIt() throws Exception {
+        loseElection(seed);
+    }
+
+    /** The successor of a leader is not heard at first. */
+    public static void loseElection(long seed) throws Exception {
         try (Cluster cluster = new Cluster(seed, 3)) {
             List<Cluster.Node> nodes = mountMembers(cluster);
             Cluster.Node old = cluster.leader();

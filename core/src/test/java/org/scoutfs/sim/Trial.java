@@ -20,11 +20,10 @@ final class Trial {
         return Outcome.of(Plan.withRestarts(seed, MOUNTS, CHANGES)).finding();
     }
 
-    /** Its tests do the same with every seed. */
     static @Nullable String succeed(long seed) throws Exception {
         try {
-            new SuccessorTest().hasTheLocksOfItsPredecessor();
-            new SuccessorTest().nextLeaderDoesNotFenceIt();
+            SuccessorTest.keepLocks(seed);
+            SuccessorTest.loseElection(seed);
             return null;
         } catch (AssertionError e) {
             return e.toString();

@@ -92,7 +92,8 @@ public final class Ledger {
         HANDLES,
         CHANGES,
         REQUESTS,
-        RINGS;
+        RINGS,
+        NOTIFICATIONS;
 
         long offset() {
             return (ordinal() + 1) * AREA_BYTES;

@@ -25,7 +25,7 @@ class LedgerTest {
         assertThat(List.of(Ledger.Text.values()).toString()).startsWith("[OPTIONS, COMMAND, OUTCOME, LAST_WORDS");
         assertThat(List.of(Ledger.Stage.values()).toString()).startsWith("[MOUNTING, SERVING, HANDED_OVER, ENDING");
         assertThat(List.of(Ledger.Area.values()).toString())
-                .startsWith("[CONVERSATION, LOCKS, LOOKUPS, HANDLES, CHANGES, REQUESTS, RINGS");
+                .startsWith("[CONVERSATION, LOCKS, LOOKUPS, HANDLES, CHANGES, REQUESTS, RINGS, NOTIFICATIONS");
 
         ledger.set(Ledger.Word.RID, 7);
         ledger.set(Ledger.Text.COMMAND, "A");

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.mounts.DeadMounts;
@@ -191,8 +192,13 @@ final class Successor {
 
     /** Nothing is written, and no message is sent, before the last thread of the predecessor has ended. */
     private static void awaitEnd(Takeover takeover, Succession succession) {
-        LOG.log(System.Logger.Level.WARNING, "the dead daemon waits for a page: requests for pages fail until it ends");
-        succession.failPageRequests(true);
+        Set<Long> inos = succession.failPageRequests(true);
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "the dead daemon has not ended yet: {0}",
+                inos.isEmpty()
+                        ? "it may wait for a device"
+                        : "it waits for pages of the inodes " + inos + ", so requests for these pages fail meanwhile");
         if (!takeover.awaitEnd()) {
             throw new GivenUp("the process of its dead daemon does not end; a device may not answer");
         }

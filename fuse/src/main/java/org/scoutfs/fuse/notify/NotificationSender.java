@@ -5,8 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Wire.Notify;
@@ -30,10 +32,12 @@ public final class NotificationSender {
 
     private final FuseDevice device;
     private final LongFunction<long[]> nodes;
+    private final @Nullable NotificationNotes notes;
     private final MemorySegment message = Arena.ofAuto().allocate(BYTES, 8);
     private final MemorySegment vectors = Arena.ofAuto().allocate(32, 8);
 
-    NotificationSender(FuseDevice device, LongFunction<long[]> nodes) {
+    NotificationSender(FuseDevice device, LongFunction<long[]> nodes, @Nullable NotificationNotes notes) {
+        this.notes = notes;
         this.device = device;
         this.nodes = nodes;
     }
@@ -48,7 +52,11 @@ public final class NotificationSender {
      * first.
      */
     public int invalidatePages(long ino, long offset, long lengthBytes) {
-        return invalidateInode(ino, offset, lengthBytes);
+        return mayBlock(ino, () -> invalidateInode(ino, offset, lengthBytes));
+    }
+
+    private int mayBlock(long ino, IntSupplier notification) {
+        return notes == null ? notification.getAsInt() : notes.during(ino, notification);
     }
 
     /** As {@link #invalidateAttributes} by one node id. @return whether the kernel has that inode */
@@ -90,7 +98,7 @@ public final class NotificationSender {
         vectors.set(JAVA_LONG, 8, BODY + Notify.STORE_SIZE);
         vectors.set(JAVA_LONG, 16, UNREADABLE);
         vectors.set(JAVA_LONG, 24, 1);
-        device.writev(vectors.address(), 2);
+        mayBlock(ino, () -> (int) device.writev(vectors.address(), 2));
     }
 
     /**

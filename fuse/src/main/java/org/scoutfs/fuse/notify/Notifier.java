@@ -48,6 +48,7 @@ public final class Notifier implements AutoCloseable {
     private int nextName;
 
     private volatile boolean closed;
+    private volatile @Nullable NotificationNotes notes;
 
     /** @param nodes the node ids by which the kernel knows an inode */
     public Notifier(FuseDevice device, LongFunction<long[]> nodes, HostThreads threads, Counters counters) {
@@ -55,6 +56,11 @@ public final class Notifier implements AutoCloseable {
         this.nodes = nodes;
         this.threads = threads;
         this.sent = counters.get("fuse_notify_tasks");
+    }
+
+    /** For a mount that can outlive its daemon; before the first notification. */
+    public void keepNotes(NotificationNotes kept) {
+        notes = kept;
     }
 
     /**
@@ -135,7 +141,7 @@ public final class Notifier implements AutoCloseable {
     }
 
     private void work() {
-        NotificationSender sender = new NotificationSender(device, nodes);
+        NotificationSender sender = new NotificationSender(device, nodes, notes);
         try {
             NotificationBatch task;
             while ((task = take()) != null) {

@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.restart;
 
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class Gate {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile Level level;
-    private volatile boolean failsPages;
+    private volatile Set<Long> failedInos = Set.of();
     private volatile boolean closed;
 
     Gate(ReaderList readers, Level level) {
@@ -50,7 +51,7 @@ final class Gate {
         x.setAdmitted(true);
         while (level != Level.NOTHING && isHeld(x)) {
             x.setAdmitted(false);
-            if (closed || (failsPages && locksPages(x))) {
+            if (fails(x)) {
                 return -Errno.EIO.number();
             }
             if (!await(x)) {
@@ -84,6 +85,10 @@ final class Gate {
                 || kind.opcode() == Opcode.NOTIFY_REPLY;
     }
 
+    private boolean fails(Exchange x) throws MalformedRequestException {
+        return closed || (failedInos.contains(x.ino()) && locksPages(x));
+    }
+
     /** Whether a notification may wait in the kernel until this request is answered. */
     private static boolean locksPages(Exchange x) throws MalformedRequestException {
         return switch (x.request().opcode()) {
@@ -100,7 +105,7 @@ final class Gate {
         CallerThread.beforeBlocking();
         lock.lock();
         try (CallerThread.Wait _ = CallerThread.waitFor(WaitCause.OPERATION, "a restart of the daemon")) {
-            if (!isHeld(x) || closed || (failsPages && locksPages(x))) {
+            if (!isHeld(x) || fails(x)) {
                 return true;
             }
             // The kernel would throw its page away, or keep a file open for ever.
@@ -123,9 +128,9 @@ final class Gate {
         wake();
     }
 
-    /** While this is on, requests that keep pages locked fail with EIO instead of being held. */
-    void failPages(boolean on) {
-        failsPages = on;
+    /** Requests that keep pages of these inodes locked fail with EIO instead of being held. */
+    void failPages(Set<Long> inos) {
+        failedInos = inos;
         wake();
     }
 

@@ -18,6 +18,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.file.OpenFiles;
+import org.scoutfs.fuse.notify.NotificationNotes;
 import org.scoutfs.fuse.operation.RequestWatch;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Opcode;
@@ -61,6 +62,7 @@ public final class Succession implements RequestWatch {
     private final RequestSlots slots;
     private final Host host;
     private final Notes notes;
+    private final NotificationNotes notifications;
     private final Gate gate;
     private final HeldRevocations revocations;
     private final LostLookups lostLookups;
@@ -93,6 +95,8 @@ public final class Succession implements RequestWatch {
         this.slots = slots;
         this.host = host;
         this.notes = new Notes(ledger, vfs, files, new Flushes(flushes, host.clock()), counters);
+        this.notifications = new NotificationNotes(ledger);
+        cache.notifier.keepNotes(notifications);
         this.gate = new Gate(readers, ledger.isInherited() ? Gate.Level.EVERYTHING : Gate.Level.NOTHING);
         this.revocations = new HeldRevocations(cache, ledger.isInherited());
         this.lostLookups = new LostLookups(notes.lookups, cache.notifier, host.clock(), this::giveBack);
@@ -223,11 +227,15 @@ public final class Succession implements RequestWatch {
     }
 
     /**
-     * For a predecessor that was killed and does not end: one of its threads waits in the kernel for a page, which a
-     * request keeps locked. While this is on, such requests fail.
+     * For a predecessor that was killed and does not end: one of its notifications may wait in the kernel for a page,
+     * which a request keeps locked. While this is on, such requests fail.
+     *
+     * @return the inodes of those notifications
      */
-    public void failPageRequests(boolean on) {
-        gate.failPages(on);
+    public Set<Long> failPageRequests(boolean on) {
+        Set<Long> inos = on ? notifications.inherited() : Set.of();
+        gate.failPages(inos);
+        return inos;
     }
 
     /**
@@ -236,6 +244,7 @@ public final class Succession implements RequestWatch {
      * @return the number of files and directories that have lost changes
      */
     public int resume() {
+        notifications.dropInherited();
         int lost = notes.findLosses();
         // Before any reply: the kernel does not believe one that such a message overtakes.
         long[] nodes = inheritedNodes;

@@ -4,10 +4,12 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.LockMessageHandler;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Key;
@@ -41,11 +43,18 @@ public final class LockNotes implements LockMessageHandler {
     @GuardedBy("this")
     private final Map<Key, MemorySegment> notes = new HashMap<>();
 
-    /** Gives the client the locks of the predecessor, if there was one. */
+    private record Demand(LockMessage request, Runnable answer) {}
+
+    /** Invalidations that wait for {@link #release}; null if they do not wait. At most a few for each lock. */
+    @GuardedBy("this")
+    private @Nullable List<Demand> held;
+
+    /** Gives the client the locks of the predecessor, if there was one. They stay until {@link #release}. */
     public LockNotes(LockClient client, Ledger ledger) {
         this.client = client;
         this.locks = client.messages();
         this.records = ledger.records(Ledger.Area.LOCKS, START + Key.SIZE);
+        this.held = ledger.isInherited() ? new ArrayList<>() : null;
         for (MemorySegment record : records.takeInherited()) {
             Key start = Key.read(record, START);
             notes.put(start, record);
@@ -62,6 +71,29 @@ public final class LockNotes implements LockMessageHandler {
 
     @Override
     public void invalidate(LockMessage request, Runnable answer) throws FsException {
+        synchronized (this) {
+            if (held != null) {
+                held.add(new Demand(request, answer));
+                return;
+            }
+        }
+        pass(request, answer);
+    }
+
+    /**
+     * The last commit of the predecessor is done. A mount that got one of its locks before that would read, and keep,
+     * what the commit then changes.
+     *
+     * @throws FsException if the server has demanded the impossible
+     */
+    public synchronized void release() throws FsException {
+        for (Demand demand : Objects.requireNonNullElse(held, List.<Demand>of())) {
+            pass(demand.request, demand.answer);
+        }
+        held = null;
+    }
+
+    private void pass(LockMessage request, Runnable answer) throws FsException {
         locks.invalidate(request, () -> {
             lowered(request.key());
             answer.run();

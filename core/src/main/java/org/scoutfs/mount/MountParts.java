@@ -1,5 +1,6 @@
 package org.scoutfs.mount;
 
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.alloc.SpaceDamage;
@@ -49,6 +50,7 @@ final class MountParts {
     private final MountContext mount;
     private final TakeoverWatch takeover;
     private final @Nullable Conversation conversation;
+    private final @Nullable LockNotes lockNotes;
     private volatile boolean connecting;
 
     /** Something that a server does. */
@@ -71,6 +73,7 @@ final class MountParts {
             this.client = client(events);
             this.takeover = new TakeoverWatch(mount, storage.quorumBlocks, events);
             this.locks = new LockClient(client, host, counters, mount.options().getInt(MountOption.LOCK_IDLE_COUNT));
+            this.lockNotes = ledger == null ? null : new LockNotes(locks, ledger);
             this.transactions = new Transactions(
                     new OwnLeader(mount.rid(), client, membership.server(), storage.blocks),
                     storage.blocks,
@@ -120,11 +123,10 @@ final class MountParts {
         locks.setLastHolder(this::lastHolder);
         transactions.setParticipants(files.items, files.data.dirtyData());
         transactions.setHopeless(this::whyNoCommits);
-        Ledger ledger = mount.ledger();
         if (conversation != null) {
             client.resume(conversation);
         }
-        client.setLocks(ledger == null ? locks.messages() : new LockNotes(locks, ledger));
+        client.setLocks(lockNotes == null ? locks.messages() : lockNotes);
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setSyncLogTrees(transactions::requestCommit);
     }
@@ -169,6 +171,7 @@ final class MountParts {
         connecting = true;
         client.start();
         client.finishInherited(inherited);
+        Objects.requireNonNull(lockNotes).release();
         awaitSole();
         srchWorker.start();
     }

@@ -2,8 +2,10 @@ package org.scoutfs.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
@@ -25,6 +27,14 @@ public class SuccessorTest {
     private static void kill(Cluster.Node node) throws Exception {
         node.killDaemon();
         node.sweepUp();
+    }
+
+    private static void succeed(Cluster.Node node) {
+        try {
+            node.succeed();
+        } catch (FsException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** The kernel keeps its caches, which rest on these locks. */
@@ -73,13 +83,7 @@ public class SuccessorTest {
             nodes.stream()
                     .filter(node -> node != old)
                     .forEach(node -> cluster.simulation.net().partition(old.address(), node.address()));
-            old.host.threads().virtual("successor", () -> {
-                try {
-                    old.succeed();
-                } catch (FsException e) {
-                    throw new AssertionError(e);
-                }
-            });
+            old.host.threads().virtual("successor", () -> succeed(old));
 
             cluster.advanceSeconds(8);
             assertThat(cluster.fenced).isEmpty();
@@ -89,6 +93,34 @@ public class SuccessorTest {
 
             cluster.run(() -> Cluster.write(old.vfs(), Vfs.ROOT_INO, "file", new byte[10]));
             assertThat(cluster.fenced).isEmpty();
+        }
+    }
+
+    /** Else the next holder would cache what was there before that commit. Found by seed 193 of sim --restarts. */
+    @Test
+    void givesNoLockUpBeforeTheLastCommitOfItsPredecessorIsDone() throws Exception {
+        try (Cluster cluster = new Cluster(seed, 1)) {
+            cluster.lasting = true;
+            Cluster.Node leader = cluster.member(0);
+            Cluster.Node writer = cluster.client();
+            Cluster.Node reader = cluster.client();
+            cluster.mountAll(List.of(leader, writer, reader));
+            cluster.advanceSeconds(2);
+            long ino = cluster.call(() -> Cluster.write(writer.vfs(), Vfs.ROOT_INO, "file", new byte[10]));
+            leader.slowMetadata(TimeUnit.SECONDS.toNanos(1));
+            Vfs dying = writer.vfs();
+            writer.host.threads().virtual("sync", () -> catchThrowable(dying::syncfs));
+            cluster.simulation.advance(TimeUnit.MILLISECONDS.toNanos(100));
+            kill(writer);
+            writer.host.threads().virtual("successor", () -> succeed(writer));
+
+            long found = cluster.call(() -> reader.vfs()
+                    .lookup(Cluster.ROOT, Vfs.ROOT_INO, Cluster.name("file"))
+                    .ino());
+
+            assertThat(found).isEqualTo(ino);
+            leader.healDevices();
+            cluster.advanceSeconds(30);
         }
     }
 

@@ -57,6 +57,21 @@ class LogTreesServiceTest {
         }
     }
 
+    /** A new server can get the commit before the locks that have given its items their seqs. */
+    @Test
+    void nextTransactionIsNumberedAboveCommittedItems() throws Exception {
+        try (ServerRig rig = ServerRig.create(1);
+                TestMount mount = rig.mount(RID)) {
+            long writeSeq = mount.get().getTransSeq() + 100;
+            mount.put(Keys.inode(1024), new byte[100]);
+
+            rig.logTrees.commit(
+                    RID, mount.write().toBuilder().maxItemSeq(writeSeq).build());
+
+            assertThat(mount.get().getTransSeq()).isGreaterThan(writeSeq);
+        }
+    }
+
     @Test
     void nextTransactionTakesWhatWasFreed() throws Exception {
         try (ServerRig rig = ServerRig.create(1);

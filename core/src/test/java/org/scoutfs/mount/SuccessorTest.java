@@ -2,7 +2,6 @@ package org.scoutfs.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -109,7 +108,9 @@ public class SuccessorTest {
             long ino = cluster.call(() -> Cluster.write(writer.vfs(), Vfs.ROOT_INO, "file", new byte[10]));
             leader.slowMetadata(TimeUnit.SECONDS.toNanos(1));
             Vfs dying = writer.vfs();
-            writer.host.threads().virtual("sync", () -> catchThrowable(dying::syncfs));
+            writer.host
+                    .threads()
+                    .virtual("sync", () -> assertThatThrownBy(dying::syncfs).isInstanceOf(FsException.class));
             cluster.simulation.advance(TimeUnit.MILLISECONDS.toNanos(100));
             kill(writer);
             writer.host.threads().virtual("successor", () -> succeed(writer));

@@ -141,9 +141,9 @@ final class Daemons {
     void look(long now, Faults faults) throws Exception {
         if (now >= endNanos) {
             endNanos = NEVER;
+            // Swept up at the next look: one of its threads may be in a slow transfer, inside of a monitor.
             node.killDaemon();
-        }
-        if (node.isCut()) {
+        } else if (node.isCut()) {
             sweepUp(now, faults);
         } else if (node.isMounted() && hasLeader()) {
             inTouchNanos = now;

@@ -44,7 +44,7 @@ public final class MountHelp {
                 "close_errors",
                 "",
                 "",
-                "Let every close tell of changes lost with a daemon. Small files get slower.",
+                "Let each close tell of changes lost with a daemon. Costs speed.",
                 false));
         for (MountOption option : MountOption.values()) {
             if (option != MountOption.QUORUM_SLOT_NR) {

@@ -41,11 +41,7 @@ public final class MountHelp {
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));
         all.add(new Entry(
-                "close_errors",
-                "",
-                "",
-                "Let each close tell of changes lost with a daemon. Costs speed.",
-                false));
+                "close_errors", "", "", "Let each close tell of changes lost with a daemon. Costs speed.", false));
         for (MountOption option : MountOption.values()) {
             if (option != MountOption.QUORUM_SLOT_NR) {
                 all.add(number(option));

@@ -96,7 +96,7 @@ class OddNamesIT {
 
     @Test
     void theMountIsShownAsItIsCalled() throws Exception {
-        assertThat(succeeds("mounts")).contains("/mnt" + ODD);
+        assertThat(succeeds("mounts", "meta" + ODD)).contains("/mnt" + ODD);
         assertThat(NameText.decode(Files.readAllBytes(here.resolve(NameText.path("log" + ODD)))))
                 .contains("mounted on " + NameText.of(here) + "/mnt" + ODD);
     }

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.testing.Needs;
 
 /**
  * The demonstration of a failover: daemons on one volume, the leader killed under load. It verifies what was synced by
  * itself.
  */
+@Tag("slow")
 class ClusterDemoIT {
     private static final long SECONDS = 180;
 
@@ -20,7 +23,7 @@ class ClusterDemoIT {
 
     @Test
     void serviceComesBackAndNothingSyncedIsLost() throws IOException, InterruptedException {
-        Scoutfs.assumeMountable();
+        Needs.fuse();
         Scoutfs.Result result = Scoutfs.run(SECONDS, dir, "demo", "volume", "--mounts", "3", "--cleanup");
 
         assertThat(result.exitCode()).as(result.toString()).isZero();

@@ -10,6 +10,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 /** The demonstration from start to end with a small tree. */
 class DemoIT {
@@ -38,7 +39,7 @@ class DemoIT {
 
     @Test
     void leavesTheMountAndRefusesToRunTwice() throws IOException, InterruptedException {
-        Scoutfs.assumeMountable();
+        Needs.fuse();
         try {
             Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--source", "source");
 

@@ -6,10 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What packaging/install.sh puts where, and that it works there (spec/interfaces/clients.md#packages). */
+@Tag("system")
 class InstallIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 

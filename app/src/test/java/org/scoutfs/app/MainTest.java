@@ -6,10 +6,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.common.BuildVersion;
 import org.scoutfs.common.Failures;
+import org.scoutfs.testing.Needs;
 import picocli.CommandLine;
 
 class MainTest {
@@ -27,7 +27,8 @@ class MainTest {
     /** Two builds of one version have to be told apart. */
     @Test
     void theVersionNamesTheCommitThatWasBuilt() {
-        Assumptions.assumeTrue(Files.exists(Path.of("../.git")), "no clone");
+        Needs.programs("git");
+        Needs.that(Files.exists(Path.of("../.git")), "a git clone");
         assertThat(BuildVersion.text()).matches(".* \\([0-9a-f]{7,} of \\d{4}-\\d\\d-\\d\\d\\)");
     }
 

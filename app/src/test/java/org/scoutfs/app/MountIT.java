@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 /** The command against a real kernel: mount and what is seen of it, unmount, mistakes. */
 class MountIT {
@@ -29,7 +30,7 @@ class MountIT {
 
     @BeforeEach
     void makeVolume() throws IOException, InterruptedException {
-        Scoutfs.assumeMountable();
+        Needs.fuse();
         meta = sparse("meta");
         data = sparse("data");
         mnt = Files.createDirectory(dir.resolve("mnt"));

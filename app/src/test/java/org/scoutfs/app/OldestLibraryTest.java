@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.testing.Needs;
 
 /**
  * All functions of the C library that we call are in glibc 2.28, the one of RHEL 8: a later one ends each mount there.
@@ -25,6 +26,7 @@ class OldestLibraryTest {
 
     @Test
     void noFunctionIsNewerThanTheOldestLibrary() throws Exception {
+        Needs.programs("readelf");
         Map<String, Integer> since = versions();
         TreeSet<String> called = calledFunctions();
         assertThat(called).contains("open", "statx", "mount");

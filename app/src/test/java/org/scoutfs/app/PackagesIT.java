@@ -1,14 +1,15 @@
 package org.scoutfs.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.testing.Needs;
 
 /** The packages in a fresh Debian without Java: installed, used, upgraded under a mounted volume, removed. */
+@Tag("system")
 class PackagesIT {
     private static final Path SCRIPT =
             Path.of("../packaging/test-packages").toAbsolutePath().normalize();
@@ -18,9 +19,8 @@ class PackagesIT {
 
     @Test
     void packagesWorkWhereNothingElseIsInstalled() throws Exception {
-        assumeTrue(Files.isWritable(Path.of("/proc/sys/kernel/hostname")), "needs root");
-        assumeTrue(Files.exists(Path.of("/usr/bin/mmdebstrap")), "needs mmdebstrap");
-        assumeTrue(Files.exists(Path.of("/usr/bin/rpmbuild")), "needs rpm");
+        Needs.mounts();
+        Needs.programs("mmdebstrap", "rpmbuild", "ip");
 
         ProcessBuilder command = new ProcessBuilder(SCRIPT.toString(), "bookworm").redirectErrorStream(true);
         command.environment().put("SCOUTFS_JAVA_HOME", System.getProperty("java.home"));
@@ -29,7 +29,7 @@ class PackagesIT {
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.waitFor();
 
-        assumeTrue(status != NO_DEBIAN, text);
+        Needs.that(status != NO_DEBIAN, "a Debian mirror", text);
         assertThat(status).as(text).isZero();
         assertThat(text).containsSubsequence("deb\n", "  removed\n", "rpm\n", "  removed\n", "tar\n", "  runs\n");
     }

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** Runs the scoutfs command of this build in processes of its own. */
 final class Scoutfs {
@@ -15,13 +14,6 @@ final class Scoutfs {
 
     /** What a run left behind: standard output and error, exit code. */
     record Result(String out, String err, int exitCode) {}
-
-    /** Skips the test where nothing can be mounted. */
-    static void assumeMountable() {
-        Assumptions.assumeTrue(
-                Files.isWritable(Path.of("/dev/fuse")) && "root".equals(System.getProperty("user.name")),
-                "needs root and /dev/fuse");
-    }
 
     static Result run(Path directory, String... arguments) throws IOException, InterruptedException {
         return run(SECONDS, directory, arguments);

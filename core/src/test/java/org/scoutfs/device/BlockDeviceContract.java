@@ -3,7 +3,6 @@ package org.scoutfs.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.scoutfs.device.BlockDevice.ALIGNMENT;
 
 import java.io.IOException;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.scoutfs.error.Errno;
+import org.scoutfs.testing.Needs;
 
 /** What {@link BlockDevice} promises, for every implementation. */
 abstract class BlockDeviceContract {
@@ -62,7 +62,7 @@ abstract class BlockDeviceContract {
     @Test
     void whoIsDeclaredAliveIsDeadForNobodyUntilItsOpenEnds() throws IOException {
         BlockDevice other = open(Access.READ_WRITE);
-        assumeTrue(device.markAlive(0x1234), "cannot declare anybody alive");
+        Needs.applicable(device.markAlive(0x1234), "cannot declare anybody alive");
 
         assertThat(device.isDead(0x1234)).as("to itself").isFalse();
         assertThat(other.isDead(0x1234)).as("to others").isFalse();

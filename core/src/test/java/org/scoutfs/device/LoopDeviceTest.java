@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 /** A real block device. Needs root and a free loop device, otherwise skipped. */
 class LoopDeviceTest extends BlockDeviceContract {
@@ -19,8 +20,9 @@ class LoopDeviceTest extends BlockDeviceContract {
     @Override
     BlockDevice openDevice(Access access) throws IOException {
         if (loop.isEmpty()) {
+            Needs.loopDevices();
             Path file = FileDeviceTest.makeFile(directory, SIZE_BYTES);
-            loop = Commands.runOrSkip("losetup", "--find", "--show", file.toString());
+            loop = Commands.run("losetup", "--find", "--show", file.toString());
         }
         return FileDevice.open(Path.of(loop), access, Sharing.SHARED);
     }
@@ -48,7 +50,7 @@ class LoopDeviceTest extends BlockDeviceContract {
         closeAll();
         detach();
         Path file = FileDeviceTest.makeFile(directory, SIZE_BYTES);
-        loop = Commands.runOrSkip("losetup", "--find", "--show", "--sector-size", "16384", file.toString());
+        loop = Commands.run("losetup", "--find", "--show", "--sector-size", "16384", file.toString());
 
         assertThatThrownBy(() -> open(Access.READ_WRITE))
                 .isInstanceOf(DeviceException.class)
@@ -61,8 +63,7 @@ class LoopDeviceTest extends BlockDeviceContract {
         BlockDevice device = open(Access.READ_WRITE);
         DeviceNumber number = ((FileDevice) device).deviceNumber();
         Path node = directory.resolve("node");
-        Commands.runOrSkip(
-                "mknod", node.toString(), "b", Integer.toString(number.major()), Integer.toString(number.minor()));
+        Commands.run("mknod", node.toString(), "b", Integer.toString(number.major()), Integer.toString(number.minor()));
         try (FileDevice other = FileDevice.open(node, Access.READ_WRITE, Sharing.SHARED)) {
             assertThat(other.markAlive(0x7ead_beef_1234L)).isTrue();
             assertThat(device.isDead(0x7ead_beef_1234L)).isFalse();
@@ -94,7 +95,7 @@ class LoopDeviceTest extends BlockDeviceContract {
     void growsWithTheDevice() throws Exception {
         BlockDevice device = open(Access.READ_WRITE);
         FileDeviceTest.resize(directory.resolve("device.img"), 2L * SIZE_BYTES);
-        Commands.runOrSkip("losetup", "--set-capacity", loop);
+        Commands.run("losetup", "--set-capacity", loop);
         assertThat(device.sizeBytes()).isEqualTo(2L * SIZE_BYTES);
         device.write(SIZE_BYTES, filled(4096, 8));
         assertThat(firstByte(device, SIZE_BYTES)).isEqualTo(8);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.error.Errno;
+import org.scoutfs.testing.Needs;
 
 /**
  * File systems that cannot do what ours would like. Each is mounted for the test; skipped where that is not allowed.
@@ -23,7 +24,8 @@ class OddFileSystemTest extends BlockDeviceContract {
     BlockDevice openDevice(Access access) throws IOException {
         Path path = directory.resolve("device.img");
         if (!mounted) {
-            Commands.runOrSkip("mount", "-t", "ramfs", "ramfs", directory.toString());
+            Needs.mounts();
+            Commands.run("mount", "-t", "ramfs", "ramfs", directory.toString());
             mounted = true;
             FileDeviceTest.makeFile(directory, SIZE_BYTES);
         }
@@ -46,7 +48,7 @@ class OddFileSystemTest extends BlockDeviceContract {
     @Test
     void fullFileSystemsSayNoSpace() throws Exception {
         Path small = Files.createDirectory(directory.resolve("small"));
-        Commands.runOrSkip("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", small.toString());
+        Commands.run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", small.toString());
         try {
             Path path = FileDeviceTest.makeFile(small, SIZE_BYTES);
             try (FileDevice device = FileDevice.open(path, Access.READ_WRITE, Sharing.SHARED)) {

@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.testing.Needs;
 
 class SimulationTest extends HostContract {
     private Simulation simulation;
@@ -20,7 +20,7 @@ class SimulationTest extends HostContract {
 
     @BeforeEach
     void make() {
-        Assumptions.assumeTrue(Simulation.isAvailable(), "skipped, needs --add-opens java.base/java.lang=ALL-UNNAMED");
+        Needs.that(Simulation.isAvailable(), "--add-opens java.base/java.lang=ALL-UNNAMED");
         simulation = new Simulation(1);
         host = simulation.host(0x0a000001);
     }

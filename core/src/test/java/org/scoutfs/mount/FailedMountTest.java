@@ -2,7 +2,6 @@ package org.scoutfs.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.scoutfs.format.Timespec;
 import org.scoutfs.host.DatagramPort;
 import org.scoutfs.host.Endpoint;
 import org.scoutfs.host.Host;
+import org.scoutfs.testing.Needs;
 
 /** Mounts that come to nothing. */
 @Timeout(60)
@@ -100,7 +100,7 @@ class FailedMountTest {
     /** One array of the index of so large a cache is larger than the old generation of this heap. */
     @Test
     void cachesThatDoNotFitAreRefusedAndLeaveNoThread() throws Exception {
-        assumeThat(Runtime.getRuntime().maxMemory()).isLessThanOrEqualTo(3L << 30);
+        Needs.that(Runtime.getRuntime().maxMemory() <= 3L << 30, "a heap of at most 3 GiB");
         mkfs(List.of(new MkfsParameters.QuorumSlot(0, InetAddr.ipv4(ADDRESS, 42000))));
         AtomicInteger open = new AtomicInteger();
         assertThatThrownBy(() -> Mount.open(

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.scoutfs.testing.Needs;
 
 /**
  * Volumes that must read back whole for ever, with what was in them: the resources under {@code volumes}. Each format
@@ -15,6 +16,7 @@ public final class StoredVolumes {
 
     /** Unpacks an archive with its holes. */
     public static void unpack(String archive, Path into) throws IOException, InterruptedException {
+        Needs.programs("tar", "xz");
         Path copy = copy(archive, into);
         Process tar = new ProcessBuilder("tar", "xSJf", copy.toString(), "-C", into.toString())
                 .inheritIO()

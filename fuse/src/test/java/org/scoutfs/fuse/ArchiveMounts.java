@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.Assumptions;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.MemoryDevice;
 import org.scoutfs.error.FsException;
@@ -23,6 +22,7 @@ import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.host.Host;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
+import org.scoutfs.testing.Needs;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.StageSource;
 import org.scoutfs.vfs.SimpleCredentials;
@@ -108,11 +108,10 @@ final class ArchiveMounts implements AutoCloseable {
 
     /** @param exclusive the kernel opens files without asking; only mount A is used then */
     ArchiveMounts(Transport transport, boolean exclusive) throws Exception {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
         if (transport == Transport.IO_URING) {
             RingSupport.switchOn();
-            Assumptions.assumeTrue(
-                    RingSupport.isOffered() && RingSupport.obstacle().isEmpty(), "no FUSE over io_uring");
+            Needs.machine(RingSupport.isOffered() && RingSupport.obstacle().isEmpty(), "FUSE over io_uring");
         }
         base = Files.createTempDirectory(Path.of("/tmp"), "fuse-data-");
         long metaBytes = 64L << 30;

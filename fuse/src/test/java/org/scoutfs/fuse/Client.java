@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.Assumptions;
+import org.scoutfs.testing.Needs;
 
 /** A process that executes system calls for a test, one command a line; see client.c. */
 public final class Client implements AutoCloseable {
@@ -46,6 +46,7 @@ public final class Client implements AutoCloseable {
 
     /** One for this JVM. */
     private static Path program(String name) throws IOException, InterruptedException {
+        Needs.compiler();
         synchronized (COMPILED) {
             Path program = COMPILED.get(name);
             if (program == null) {
@@ -69,24 +70,18 @@ public final class Client implements AutoCloseable {
 
     private static void compile(Path source, Path program) throws IOException, InterruptedException {
         Path headers = Path.of("..", "packaging", "include").toAbsolutePath();
-        Process gcc;
-        try {
-            gcc = new ProcessBuilder(
-                            "gcc",
-                            "-O2",
-                            "-Wall",
-                            "-Wno-unused-result",
-                            "-I" + headers,
-                            "-o",
-                            program.toString(),
-                            source.toString(),
-                            "-lpthread")
-                    .inheritIO()
-                    .start();
-        } catch (IOException e) {
-            Assumptions.abort("no gcc to compile " + source + " with");
-            throw e;
-        }
+        Process gcc = new ProcessBuilder(
+                        "gcc",
+                        "-O2",
+                        "-Wall",
+                        "-Wno-unused-result",
+                        "-I" + headers,
+                        "-o",
+                        program.toString(),
+                        source.toString(),
+                        "-lpthread")
+                .inheritIO()
+                .start();
         if (gcc.waitFor() != 0) {
             throw new IOException("gcc could not compile " + source);
         }
@@ -131,6 +126,7 @@ public final class Client implements AutoCloseable {
     }
 
     void signal(String name) throws IOException, InterruptedException {
+        Needs.programs("kill");
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                 .start()
                 .waitFor();

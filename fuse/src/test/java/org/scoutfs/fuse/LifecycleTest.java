@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -29,6 +28,7 @@ import org.scoutfs.fs.Credentials;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.host.Host;
+import org.scoutfs.testing.Needs;
 
 /** Mounts begin and end, callers wait and are interrupted (spec/fuse/life-cycle.md#when-things-fail). */
 @Timeout(value = 30, unit = SECONDS)
@@ -254,7 +254,7 @@ class LifecycleTest {
 
     @Test
     void fusermountMountsToo() throws Exception {
-        Assumptions.assumeTrue(Files.exists(Path.of("/usr/bin/fusermount3")), "no fusermount3");
+        Needs.programs("fusermount3");
         try (Mounted m = new Mounted(options().withHelper(true))) {
             Client c = m.client();
             assertThat(c.number("put", m.path("f"), "abc")).isEqualTo(3);
@@ -290,14 +290,15 @@ class LifecycleTest {
 
     @Test
     void withABlockDeviceUmountWaitsForTheEndAndSyncArrives() throws Exception {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
+        Needs.loopDevices();
         Path image = Files.createTempFile(Path.of("/tmp"), "fuse-test-", ".img");
         try (var file = FileChannel.open(image, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[1]), 1 << 20);
         }
         String loop = output("losetup", "-f", "--show", image.toString());
         try {
-            Assumptions.assumeTrue(loop.startsWith("/dev/loop"), "no loop devices");
+            assertThat(loop).startsWith("/dev/loop");
             String readahead = output("cat", "/sys/block" + loop.substring("/dev".length()) + "/queue/read_ahead_kb");
             try (Mounted m =
                     new Mounted(FuseOptions.of(loop).withTransport(transport).withBlockDevice(true))) {
@@ -328,7 +329,8 @@ class LifecycleTest {
 
     @Test
     void aKilledDaemonLeavesNobodyWaiting() throws Exception {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
+        Needs.compiler();
         Path base = Files.createTempDirectory(Path.of("/tmp"), "fuse-test-");
         Path directory = Files.createDirectory(base.resolve("m"));
         Process daemon = new ProcessBuilder(

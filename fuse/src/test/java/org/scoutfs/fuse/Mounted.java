@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Assumptions;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.host.Host;
+import org.scoutfs.testing.Needs;
 
 /** A {@link MemoryVfs} mounted for one test, with clients; everything is gone after close. */
 public final class Mounted implements AutoCloseable {
@@ -30,11 +30,10 @@ public final class Mounted implements AutoCloseable {
     }
 
     Mounted(FuseOptions options, boolean withLocks) throws IOException {
-        Assumptions.assumeTrue(canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
         if (options.transport() == Transport.IO_URING) {
             RingSupport.switchOn();
-            Assumptions.assumeTrue(
-                    RingSupport.isOffered() && RingSupport.obstacle().isEmpty(), "no FUSE over io_uring");
+            Needs.machine(RingSupport.isOffered() && RingSupport.obstacle().isEmpty(), "FUSE over io_uring");
         }
         vfs = new MemoryVfs(withLocks);
         base = Files.createTempDirectory(Path.of("/tmp"), "fuse-test-");

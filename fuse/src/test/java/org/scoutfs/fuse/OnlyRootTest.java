@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -23,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.mount.Mount;
+import org.scoutfs.testing.Needs;
 
 /** A mount for root only has fewer users and fewer requests, but its files behave as on any other. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -46,7 +46,7 @@ class OnlyRootTest {
 
     @BeforeAll
     void open() throws Exception {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
         host = Host.system();
         volume = MemoryVolume.mount(host, PORT);
     }
@@ -93,6 +93,7 @@ class OnlyRootTest {
 
     @Test
     void listsChangeModesAtOnce() throws Exception {
+        Needs.programs("setfacl", "getfacl");
         assertThat(everywhere("lists", """
             cp /bin/true f && chmod 755 f && ok ./f
             setfacl -m u::rw,g::r,o::r f && ok ./f
@@ -136,6 +137,7 @@ class OnlyRootTest {
 
     @Test
     void setIdBitsAndCapabilitiesGo() throws Exception {
+        Needs.programs("setcap", "getcap");
         assertThat(everywhere("bits", """
             cp /bin/true f && chmod 6755 f && s f && chown 1000 f && s f
             setcap cap_net_raw+ep f && getcap f && chown 0 f && getcap f
@@ -160,6 +162,7 @@ class OnlyRootTest {
                 "unshare --user --map-root-user"
             })
     void rootWithFewerRightsMayNotChangeFilesOfOthers(String prefix) throws Exception {
+        Needs.programs("setpriv", "unshare", "perl", "setfattr", "setfacl");
         String name = prefix.substring(0, 7);
         try (FuseMount _ = mount(FuseOptions.of("only-root-test"))) {
             for (int i = 0; i < 3; i++) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.scoutfs.libc.OpenFlags;
  * The commands of an archive agent on a mount, in states that are made step by step: each output as
  * spec/interfaces/command-output.md has it.
  */
+@Tag("slow")
 class ArchiveCommandsIT {
     private static final int BLOCK = 4096;
     private static final long SECONDS = 60;

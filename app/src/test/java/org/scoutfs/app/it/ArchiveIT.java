@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.scoutfs.libc.OpenFlags;
  * -Dscoutfs.archive.big-mib=1024"}.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ArchiveIT {
     private static final int PORT = Integer.getInteger("scoutfs.archive.port", 23310);
     private static final int FILES = Integer.getInteger("scoutfs.archive.files", 100);

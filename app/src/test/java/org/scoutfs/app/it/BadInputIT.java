@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.scoutfs.app.it.DamagedVolume.Place;
  * Everything that can be wrong with what a user names on the command line, row by row: the exit code and one line that
  * says what is wrong and where, without a stack trace. What can be used although something is damaged can be used.
  */
+@Tag("slow")
 class BadInputIT {
     private static final int PORT = 23400;
     private static final long SECONDS = 60;

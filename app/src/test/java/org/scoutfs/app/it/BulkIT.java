@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 
 /** Whole trees in large batches, beside a kernel that has cached what they change. */
+@Tag("slow")
 class BulkIT {
     private static final int PORT = 23620;
     private static final long SECONDS = 120;

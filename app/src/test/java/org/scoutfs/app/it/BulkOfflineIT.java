@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
@@ -20,6 +21,7 @@ import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.libc.OpenFlags;
 
 /** {@code scoutfs copy} of files whose contents are in an archive. */
+@Tag("slow")
 class BulkOfflineIT {
     private static final int PORT = 23626;
     private static final long SECONDS = 120;

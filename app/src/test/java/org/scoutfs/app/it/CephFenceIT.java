@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code fence-ceph-rbd} with a cluster whose disks hang. Needs the packages {@code ceph-mon}, {@code ceph-osd} and
  * {@code ceph-common}, which are too large to be installed for a test.
  */
+@Tag("system")
 class CephFenceIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final int CHUNK_BYTES = 64 << 10;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Seeds;
@@ -16,6 +17,7 @@ import org.scoutfs.device.Seeds;
  * each later look on any mount is what one copy would give. A minute and a half in all;
  * {@code -Dscoutfs.coherence.seconds=1800} for the long run.
  */
+@Tag("slow")
 class CoherenceIT {
     private static final int PORT = 23200;
 

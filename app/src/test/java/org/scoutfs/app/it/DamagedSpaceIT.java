@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -20,6 +21,7 @@ import org.scoutfs.format.VolumeLayout;
 /**
  * One flipped bit in a record of free space: files can be read, the unmount ends, and a repair makes the volume whole.
  */
+@Tag("slow")
 class DamagedSpaceIT {
     private static final int PORT = 23397;
 

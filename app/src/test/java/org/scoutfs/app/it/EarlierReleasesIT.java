@@ -1,12 +1,12 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.mount.Unmount;
 import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.testing.Needs;
 
 /**
  * This build takes mounts over from earlier ones, and hands them back. Each is built from the history of the clone. The
@@ -21,6 +22,7 @@ import org.scoutfs.common.mounts.LocalMounts;
  */
 @ParameterizedClass
 @ValueSource(strings = "ef2ba5f9")
+@Tag("system")
 class EarlierReleasesIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String JAVA = "SCOUTFS_JAVA_HOME=" + System.getProperty("java.home");
@@ -38,7 +40,7 @@ class EarlierReleasesIT {
     void build() throws IOException, InterruptedException {
         Programs.require("python3", "flock", "truncate", "umount", "git", "mvn");
         List<String> look = List.of("git", "-C", ROOT.toString(), "cat-file", "-e", commit);
-        assumeTrue(Programs.run(60, look).exitCode() == 0, "no clone with commit " + commit);
+        Needs.that(Programs.run(60, look).exitCode() == 0, "the whole git history (git fetch --unshallow)");
         Path place = ROOT.resolve("app/target/releases").resolve(commit);
         earlier = place.resolve("scoutfs").toString();
         String script = """

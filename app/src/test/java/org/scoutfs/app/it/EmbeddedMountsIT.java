@@ -28,6 +28,7 @@ import org.scoutfs.vfs.Vfs;
  * other's way. {@code -Dscoutfs.mounts=15 -Dscoutfs.mounts.seconds=10 -Dscoutfs.mounts.least=1} for the long run.
  */
 @Tag("alone")
+@Tag("slow")
 class EmbeddedMountsIT {
     private static final int PORT = 23990;
     private static final int FEW = 3;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.error.Errno;
@@ -16,6 +17,7 @@ import org.scoutfs.mount.MountOptions;
  * A daemon with the mount option {@code exclusive} keeps a mount in this JVM away, which has the volume for itself
  * after the death of the daemon.
  */
+@Tag("slow")
 class ExclusiveIT {
     private static final int PORT = 23999;
 

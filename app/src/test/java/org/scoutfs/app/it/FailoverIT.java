@@ -27,6 +27,7 @@ import org.scoutfs.device.Seeds;
  * that was synced is lost, and the volume is sound. {@code -Dscoutfs.failovers=100} for the long run.
  */
 @Tag("alone")
+@Tag("slow")
 class FailoverIT {
     private static final int PORT = 23210;
     private static final int MOUNTS = 3;

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
@@ -31,6 +32,7 @@ import org.scoutfs.common.mounts.MountFacts;
  * A leader that hangs and still lives, so that only the administrator's script can tell that it never writes again. As
  * long as the script says no, nobody serves; when it says yes, after it has killed the process, the others go on.
  */
+@Tag("slow")
 class FenceIT {
     private static final int PORT = 23150;
     private static final int MOUNTS = 3;

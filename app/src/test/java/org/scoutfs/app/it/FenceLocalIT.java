@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code fence-local} and processes that hold the lock of a mount in all the ways that hide them: it never says yes
  * while one of them lives.
  */
+@Tag("slow")
 class FenceLocalIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final String RID = "9e5d7c0123456789";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A full volume as programs see it: df says so, writes fail, and what rm has given back can be written by the next
  * program.
  */
+@Tag("slow")
 class FullVolumeIT {
     private static final int PORT = 23510;
     private static final int ROUNDS = 3;

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * manager on the Go bindings (spec/interfaces/clients.md#clients-that-exist and spec/interfaces/conformance.md, item
  * 11). Both under a storm of signals.
  */
+@Tag("slow")
 class GatewayIT {
     private static final int PORT = 23980;
 

@@ -23,6 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Commands that only look, on the volume that the reference made, compared with its manifest and its dump. */
 @Tag("alone")
+@Tag("slow")
 class GoldenCommandsIT {
     @TempDir
     private static Path dir;

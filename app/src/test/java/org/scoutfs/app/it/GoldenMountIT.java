@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.mount.GoldenVolume;
@@ -15,6 +16,7 @@ import org.scoutfs.mount.StoredVolumes;
  * The volume that the reference made, mounted through FUSE: every row of its manifest reads back, read-write and
  * read-only.
  */
+@Tag("slow")
 class GoldenMountIT {
     private static final int PORT = 23970;
 

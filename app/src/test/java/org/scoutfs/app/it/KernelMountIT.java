@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.testing.Needs;
 
 /**
  * What mount(8) and people expect of any file system on a block device, through the command and the helper of mount(8).
  */
+@Tag("slow")
 class KernelMountIT {
     private static final int PORT = 23460;
     private static final long SECONDS = 120;
@@ -41,7 +43,7 @@ class KernelMountIT {
         for (String name : List.of("meta", "data")) {
             Programs.shell(10, "truncate -s 64G '%s/%s'".formatted(dir, name));
             Programs.Result loop = Programs.run(10, List.of("losetup", "--show", "-f", dir + "/" + name));
-            Assumptions.assumeTrue(loop.exitCode() == 0, loop.output());
+            Needs.that(loop.exitCode() == 0, "a free loop device", loop.output());
             LOOPS.add(loop.output().strip());
         }
         Programs.scoutfs("mkfs", "-Q", "0,127.0.0.1," + PORT, LOOPS.get(0), LOOPS.get(1));
@@ -169,7 +171,7 @@ class KernelMountIT {
      */
     @Test
     void anAutomountDoesNotWaitForItself() throws Exception {
-        Assumptions.assumeTrue(Files.readString(Path.of("/proc/filesystems")).contains("\tautofs\n"), "no autofs");
+        Needs.machine(Files.readString(Path.of("/proc/filesystems")).contains("\tautofs\n"), "autofs");
         Path place = Files.createDirectory(dir.resolve("auto"));
         try (TestVolume volume = TestVolume.create(Files.createDirectory(dir.resolve("volume")), PORT + 1)) {
             List<String> words = new ArrayList<>(List.of(

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Seeds;
@@ -23,6 +24,7 @@ import org.scoutfs.device.Seeds;
  * The daemon is killed again and again while programs write, sync, rename and remove. What they were told is durable is
  * there after the next mount, which works by itself, and the images between are those of a sound volume.
  */
+@Tag("slow")
 class KillLoopIT {
     private static final int PORT = 23100;
     private static final int KILLS = Integer.getInteger("scoutfs.kills", 12);

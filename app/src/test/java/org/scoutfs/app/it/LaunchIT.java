@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.mount.ClassPath;
@@ -23,6 +24,7 @@ import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
 
 /** How mounts start on users' hosts, through the launcher script and the helper of mount(8). */
+@Tag("slow")
 class LaunchIT {
     private static final int PORT = 23420;
     private static final int SYS_RESOURCE = 24;

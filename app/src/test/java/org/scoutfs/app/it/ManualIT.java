@@ -1,14 +1,16 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.testing.Needs;
 
 /** The commands of manual pages do what the pages say, as they stand there, on three hosts: see {@code .ci/manual}. */
+@Tag("system")
 class ManualIT {
     /** What the script says where it cannot make hosts. */
     private static final int NO_HOSTS = 75;
@@ -31,7 +33,7 @@ class ManualIT {
             command.add(root.resolve("docs").resolve(page + ".md").toString());
         }
         Programs.Result result = Programs.run(1800, command);
-        assumeTrue(result.exitCode() != NO_HOSTS, result.output());
+        Needs.that(result.exitCode() != NO_HOSTS, "overlayfs and a Debian mirror", result.output());
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(result.output()).contains(" s: " + pages[pages.length - 1] + ": ");
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it rates are only printed, as they mean nothing on a machine that does other things; the daemon's processor time
  * beside them means more there.
  */
+@Tag("slow")
 class ManyFilesIT {
     private static final int PORT = 23180;
     private static final int FILES = Integer.getInteger("scoutfs.files", 30_000);

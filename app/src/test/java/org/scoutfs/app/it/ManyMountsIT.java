@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * demand that the total does not fall.
  */
 @Tag("alone")
+@Tag("slow")
 class ManyMountsIT {
     private static final int PORT = 23320;
     private static final int FEW = 3;

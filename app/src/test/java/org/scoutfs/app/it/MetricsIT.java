@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.common.mounts.MountFacts;
 
 /** A mount, {@code scoutfs metrics} and a Prometheus of its own, all on loopback addresses. */
+@Tag("slow")
 class MetricsIT {
     private static final int PORT = 23640;
     private static final int PROMETHEUS_PORT = 23641;

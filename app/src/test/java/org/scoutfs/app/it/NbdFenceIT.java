@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code fence-nbd} against servers of network block devices whose disk is slow: it says yes when nothing of the host
  * can be written any more.
  */
+@Tag("system")
 class NbdFenceIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final int PORT = 10809;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
@@ -21,6 +22,7 @@ import org.scoutfs.libc.NameText;
  * command runs, of files, of an archive store. Every command works on them, and what it prints of them are the bytes
  * that were given.
  */
+@Tag("slow")
 class OddNamesIT {
     private static final int PORT = 23480;
     private static final long SECONDS = 120;

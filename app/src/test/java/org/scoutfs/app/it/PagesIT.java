@@ -21,6 +21,7 @@ import org.scoutfs.device.Seeds;
  */
 @Tag("alone")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class PagesIT {
     private static final int PORT = 23240;
     private static final int SECONDS = Integer.getInteger("scoutfs.pages.seconds", 15);

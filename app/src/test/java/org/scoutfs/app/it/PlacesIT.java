@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * running programs, mounts below, watches and listings. On a mount whose names the kernel keeps, and on one as older
  * kernels have it.
  */
+@Tag("slow")
 class PlacesIT {
     private static final int PORT = 23530;
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * line the same (spec/filesystem/edge-cases.md, rows 1 to 56 as far as a plain program reaches them, 103 to 126 in
  * part).
  */
+@Tag("slow")
 class PosixIT {
     private static final int PORT = 23120;
 

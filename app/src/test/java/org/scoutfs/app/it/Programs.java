@@ -10,9 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.app.mount.FuseAccess;
+import org.scoutfs.testing.Needs;
 
 /** Child processes of a test. Each one ends or is killed before its method returns. */
 final class Programs {
@@ -33,21 +32,8 @@ final class Programs {
 
     /** Skips the test unless it may mount and the programs are there. */
     static void require(String... programs) {
-        Assumptions.assumeTrue(FuseAccess.isRoot(), "not root: nothing is mounted");
-        Assumptions.assumeTrue(FuseAccess.obstacle().isEmpty(), FuseAccess::obstacle);
-        for (String program : programs) {
-            Assumptions.assumeTrue(isOnPath(program), program + " is not installed");
-        }
-    }
-
-    private static boolean isOnPath(String program) {
-        String path = System.getenv("PATH");
-        for (String dir : (path == null ? "/usr/bin:/bin" : path).split(":")) {
-            if (Files.isExecutable(Path.of(dir, program))) {
-                return true;
-            }
-        }
-        return false;
+        Needs.fuse();
+        Needs.programs(programs);
     }
 
     /**

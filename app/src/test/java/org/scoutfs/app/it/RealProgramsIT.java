@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that people run do on the mount what they do on a local file system: the same script, the same output. */
+@Tag("slow")
 class RealProgramsIT {
     private static final int PORT = 23110;
 

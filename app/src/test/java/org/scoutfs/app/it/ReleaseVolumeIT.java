@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.mount.GoldenVolume.Row;
@@ -15,11 +16,13 @@ import org.scoutfs.mount.ReleaseVolume;
 /**
  * What the first release stored opens whole: contents that only its archive store has, and what its commands listed.
  */
+@Tag("slow")
 class ReleaseVolumeIT {
     private static final int PORT = 23994;
 
     @Test
     void bringsBackWhatIsInTheStoreOnly(@TempDir Path dir) throws Exception {
+        Programs.require();
         ReleaseVolume.unpack(dir);
         Files.move(dir.resolve("v.meta"), dir.resolve("meta.img"));
         Files.move(dir.resolve("v.data"), dir.resolve("data.img"));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.scoutfs.common.mounts.LocalMounts;
  * A mount gets other daemons while a program holds all that it can; {@code restarted.py} has the stories.
  * {@code conformance/restarts} does it for longer, with real programs and several mounts.
  */
+@Tag("slow")
 class RestartIT {
     private static final int PORT = 23770;
 

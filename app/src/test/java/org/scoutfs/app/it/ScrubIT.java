@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -29,6 +30,7 @@ import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
 
 /** {@code scoutfs scrub} beside a daemon that writes: it finds what is damaged on the devices, and nothing else. */
+@Tag("slow")
 class ScrubIT {
     private static final int BLOCK = 4096;
 

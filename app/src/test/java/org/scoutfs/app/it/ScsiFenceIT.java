@@ -2,7 +2,6 @@ package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,14 +14,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 /**
  * {@code fence-scsi-pr} with the disk of an iSCSI target that three hosts share. It is one that forgets its reservation
  * when it loses power. The hosts need no SCSI in their kernel: {@code scsi_host.c} stands between the programs and the
  * disk.
  */
+@Tag("system")
 class ScsiFenceIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final String TARGET = "iqn.2026-01.test:disk";
@@ -44,11 +46,8 @@ class ScsiFenceIT {
         Programs.require("ip", "tgtd", "tgtadm", "sg_persist", "sg_reset", "sg_raw", "gcc", "fsfreeze", "mkfs.ext4");
         dir = temporary.toRealPath();
         Path source = Programs.resource("scsi_host.c", dir);
-        assumeTrue(
-                Programs.run(60, List.of("gcc", "-DHOST", "-o", dir + "/scsi-host", source.toString(), "-liscsi"))
-                                .exitCode()
-                        == 0,
-                "libiscsi-dev is not installed");
+        Needs.programs("/usr/include/iscsi/iscsi.h");
+        Programs.succeed(60, List.of("gcc", "-DHOST", "-o", dir + "/scsi-host", source.toString(), "-liscsi"));
         Programs.succeed(60, List.of("gcc", "-shared", "-fPIC", "-o", dir + "/scsi-host.so", source.toString()));
         network = new StorageNetwork(dir);
         network.open();

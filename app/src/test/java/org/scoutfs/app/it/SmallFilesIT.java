@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -14,6 +15,7 @@ import org.scoutfs.app.InProcess;
  * Archiving many small files costs few requests, and their records and contents are those of files that are archived
  * one by one.
  */
+@Tag("slow")
 class SmallFilesIT {
     private static final int FILES = 500;
 

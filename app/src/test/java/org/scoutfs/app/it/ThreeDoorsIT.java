@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Seeds;
@@ -26,6 +27,7 @@ import org.scoutfs.nio.ScoutfsFileSystem;
  * A FUSE mount, this JVM and another one have a volume at the same time. What one changes, the others see as soon as
  * its call has returned, whatever they had in their caches. {@code -Dscoutfs.doors.changes=1000} for a long run.
  */
+@Tag("slow")
 class ThreeDoorsIT {
     private static final int PORT = 23996;
     private static final int CHANGES = Integer.getInteger("scoutfs.doors.changes", 30);

@@ -15,12 +15,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.common.HostName;
 
 /** {@code scoutfs top} looks at a mount that is in use, with a terminal and without. */
+@Tag("slow")
 class TopIT {
     private static final int PORT = 23670;
 

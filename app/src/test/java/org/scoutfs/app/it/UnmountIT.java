@@ -21,6 +21,7 @@ import org.scoutfs.device.Seeds;
  * never one is fenced. {@code -Dscoutfs.unmounts=100} for the long run.
  */
 @Tag("alone")
+@Tag("slow")
 class UnmountIT {
     private static final int PORT = 23220;
     private static final int MEMBERS = 3;

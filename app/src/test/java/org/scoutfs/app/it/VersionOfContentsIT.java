@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.common.ioctl.IoctlFile;
@@ -21,6 +22,7 @@ import org.scoutfs.libc.OpenFlags;
  * Archive agents read past the cache of the kernel, which has the bytes of a write before the volume has them and their
  * version: what is read between two looks at the same version is of it.
  */
+@Tag("slow")
 class VersionOfContentsIT {
     /** Without O_DIRECT, each tenth read or so is of a later version. */
     private static final int WRITES = 3_000;

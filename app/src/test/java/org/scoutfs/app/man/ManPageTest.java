@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.Main;
 import org.scoutfs.counter.Corruption;
+import org.scoutfs.testing.Needs;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -96,7 +96,7 @@ class ManPageTest {
 
     @Test
     void pagesAreSoundRoff(@TempDir Path dir) throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/groff")), "needs groff");
+        Needs.programs("groff");
         Path generated = dir.resolve("scoutfs.8");
         Files.writeString(generated, InProcess.run("man-page").out());
         List<Path> pages = new ArrayList<>(List.of(generated));

@@ -3,9 +3,9 @@ package org.scoutfs.app.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 class FuseAccessTest {
     /** Of the numbers that are never given to a driver. */
@@ -19,8 +19,9 @@ class FuseAccessTest {
         Path node = dir.resolve("fuse");
         assertThat(FuseAccess.obstacleOf(node)).contains("modprobe fuse");
 
+        Needs.root();
         Process mknod = new ProcessBuilder("mknod", node.toString(), "c", NO_DRIVER, "229").start();
-        Assumptions.assumeTrue(mknod.waitFor() == 0, "nodes of devices cannot be made here");
+        Needs.that(mknod.waitFor() == 0, "the capability CAP_MKNOD");
         assertThat(FuseAccess.obstacleOf(node)).contains("No such device", "modprobe fuse");
     }
 }

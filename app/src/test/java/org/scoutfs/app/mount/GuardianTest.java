@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.scoutfs.testing.Needs;
 
 /** Files stand in for what the kernel shows of FUSE connections. */
 class GuardianTest {
@@ -35,7 +35,7 @@ class GuardianTest {
     /** Its other threads, here ours, live on as they would in the kernel; so the pipe stays open. */
     @Test
     void threadOfTheDaemonDies() throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/setpriv")), "needs setpriv");
+        Needs.programs("setpriv");
         AtomicReference<Guardian> started = new AtomicReference<>();
         Thread daemon = Thread.ofPlatform().start(() -> started.set(watching()));
         daemon.join();
@@ -49,7 +49,7 @@ class GuardianTest {
      */
     @Test
     void isSeenToBeDeadWhereNoSignalComes() throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "needs bash");
+        Needs.programs("bash");
         Process parent = new ProcessBuilder("sh", "-c", "read end & echo $!; exec sleep 1000").start();
         try {
             long daemon = Long.parseLong(parent.inputReader().readLine());
@@ -64,7 +64,7 @@ class GuardianTest {
 
     @Test
     void whoOnlyLooksHearsOfAnOrderlyEndToo() throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "needs bash");
+        Needs.programs("bash");
         Guardian guardian = Guardian.startLooking(
                 connections, List.of(), ProcessHandle.current().pid());
         guardian.watch(53);
@@ -102,6 +102,7 @@ class GuardianTest {
     /** A terminal's and an init system's signals reach all processes of a service. */
     @Test
     void signalsToTheWholeGroupAreTheDaemonsMatter() throws Exception {
+        Needs.programs("kill");
         Guardian guardian = watching();
         Path other = Files.createDirectory(connections.resolve("54")).resolve("abort");
         Files.createFile(other);
@@ -148,6 +149,7 @@ class GuardianTest {
 
     @Test
     void fencedMountGetsNoNextDaemon() throws Exception {
+        Needs.programs("kill");
         Path started = connections.resolve("started");
         Guardian guardian = watching();
         guardian.setNext(List.of("/bin/sh", "-c", ": > \"$0\"", started.toString()));

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 class LogPlaceTest {
     private static final int SOMEBODY = 1234;
@@ -110,7 +110,7 @@ class LogPlaceTest {
     }
 
     private static void giveAway(Path path) throws Exception {
-        Assumptions.assumeTrue(FuseAccess.isRoot(), "only root can give files away");
+        Needs.root();
         Files.setAttribute(path, "unix:uid", SOMEBODY, LinkOption.NOFOLLOW_LINKS);
     }
 }

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.testing.Needs;
 
 /**
  * What others made is left alone, and if it is to go, it goes: with images by their own programs, and with blkid as the
@@ -52,10 +52,6 @@ class FormerContentsOfDevicesTest {
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new InProcess.Result(output, "", process.waitFor());
-    }
-
-    private static void requireProgram(String name) throws Exception {
-        Assumptions.assumeTrue(shell("command -v " + name).exitCode() == 0, name + " is not installed");
     }
 
     private static String type(Path device) throws Exception {
@@ -97,8 +93,8 @@ class FormerContentsOfDevicesTest {
         "ocfs2, yes | mkfs.ocfs2 -M local"
     })
     void fileSystems(String name, String program) throws Exception {
-        requireProgram("blkid");
-        requireProgram("mkfs." + name);
+        Needs.programs("blkid");
+        Needs.programs("mkfs." + name);
         assertThat(shell(program + " " + used))
                 .satisfies(
                         result -> assertThat(result.exitCode()).as(result.out()).isZero());
@@ -112,7 +108,7 @@ class FormerContentsOfDevicesTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.90", "1.0", "1.1", "1.2"})
     void membersOfArrays(String version) throws Exception {
-        requireProgram("blkid");
+        Needs.programs("blkid");
         long at = switch (version) {
             case "0.90" -> BYTES - 0x10000;
             case "1.0" -> BYTES - 0x2000;
@@ -132,7 +128,7 @@ class FormerContentsOfDevicesTest {
 
     @Test
     void cephStorage() throws Exception {
-        requireProgram("blkid");
+        Needs.programs("blkid");
         Files.write(used, "bluestore block device\n".getBytes(StandardCharsets.US_ASCII));
         file("used", BYTES);
         checkAskedForAndCleared("ceph_bluestore");
@@ -153,8 +149,8 @@ class FormerContentsOfDevicesTest {
 
     @Test
     void aNewDataDeviceIsLookedAtToo() throws Exception {
-        requireProgram("blkid");
-        requireProgram("mkfs.exfat");
+        Needs.programs("blkid");
+        Needs.programs("mkfs.exfat");
         assertThat(mkfs(used, other).exitCode()).isZero();
         Path next = file("next", BYTES);
         assertThat(shell("mkfs.exfat " + next).exitCode()).isZero();

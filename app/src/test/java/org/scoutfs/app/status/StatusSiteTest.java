@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.testing.Needs;
 
 /** The page as browsers and other programs get it. */
 class StatusSiteTest {
@@ -119,11 +119,10 @@ class StatusSiteTest {
     /** Its script runs, asks again and puts the answer in; a name's does not. */
     @Test
     void browserShowsIt() throws Exception {
-        Path chromium = Path.of("/usr/bin/chromium");
-        Assumptions.assumeTrue(Files.isExecutable(chromium), "chromium is not installed");
+        Needs.programs("chromium");
         Path out = dir.resolve("dom.html");
         Process browser = new ProcessBuilder(
-                        chromium.toString(),
+                        "chromium",
                         "--headless",
                         "--no-sandbox",
                         "--disable-gpu",

@@ -7,12 +7,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.host.Simulation;
+import org.scoutfs.testing.Needs;
 
 /**
  * No directory is given up while the kernel has a name of it, however late callers are and however slowly the kernel
@@ -67,7 +67,7 @@ class NameLeasesTest {
 
     @BeforeEach
     void simulations() {
-        Assumptions.assumeTrue(Simulation.isAvailable(), "needs --add-opens java.base/java.lang=ALL-UNNAMED");
+        Needs.that(Simulation.isAvailable(), "--add-opens java.base/java.lang=ALL-UNNAMED");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package org.scoutfs.fuse.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.scoutfs.fuse.Mounted;
+import org.scoutfs.testing.Needs;
 
 /**
  * The model is true: the same programs get the same results and send the same requests as on this machine's kernel.
@@ -36,9 +35,9 @@ class RealKernelTest {
     @ParameterizedTest
     @EnumSource
     void sendsWhatTheRealKernelSends(ComparedRun.Kind kind, @TempDir Path directory) throws Exception {
-        assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
         LinuxVersion version = versionOfThisMachine();
-        assumeTrue(version != null, "the model has no version for Linux " + RELEASE);
+        Needs.machine(version != null, "a version of Linux that the model has");
         boolean protectsHardLinks =
                 Files.readAllLines(Path.of("/proc/sys/fs/protected_hardlinks")).contains("1");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -13,9 +13,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Assumptions;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.testing.Needs;
 
 /** The same calls on a real mount, made by a process of their own (calls.c). */
 final class RealThread implements SystemCalls {
@@ -39,19 +39,15 @@ final class RealThread implements SystemCalls {
 
     /** Builds the program in this directory; skips the test where there is no compiler. */
     static Path compile(Path directory) throws IOException, InterruptedException {
+        Needs.compiler();
         Path source = directory.resolve("calls.c");
         try (var text = RealThread.class.getResourceAsStream("/calls.c")) {
             Files.copy(text, source);
         }
         Path program = directory.resolve("calls");
-        Process gcc;
-        try {
-            gcc = new ProcessBuilder("gcc", "-O1", "-Wall", "-o", program.toString(), source.toString())
-                    .inheritIO()
-                    .start();
-        } catch (IOException e) {
-            return Assumptions.abort("no gcc to compile " + source + " with");
-        }
+        Process gcc = new ProcessBuilder("gcc", "-O1", "-Wall", "-o", program.toString(), source.toString())
+                .inheritIO()
+                .start();
         if (gcc.waitFor() != 0) {
             throw new IOException("gcc could not compile " + source);
         }

@@ -9,7 +9,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +17,7 @@ import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.Mounted;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.testing.Needs;
 
 /** What the kernel refuses is known without a mount that others see. */
 @Timeout(value = 60, unit = SECONDS)
@@ -27,14 +27,15 @@ class MountTrialTest {
 
     @BeforeEach
     void makeDevice() throws IOException, InterruptedException {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
+        Needs.loopDevices();
         base = Files.createTempDirectory(Path.of("/tmp"), "fuse-test-");
         Path image = base.resolve("image");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(1 << 20);
         }
         loop = output("losetup", "-f", "--show", image.toString());
-        Assumptions.assumeTrue(loop.startsWith("/dev/loop"), "no loop devices");
+        assertThat(loop).startsWith("/dev/loop");
     }
 
     @AfterEach

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +21,7 @@ import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.MemoryVfs;
 import org.scoutfs.fuse.Mounted;
 import org.scoutfs.host.Host;
+import org.scoutfs.testing.Needs;
 
 /** A block device that is mounted already, by a daemon that lives or is dead. */
 @Timeout(value = 60, unit = SECONDS)
@@ -32,7 +32,8 @@ class MountedDeviceTest {
 
     @BeforeEach
     void makeDevice() throws IOException, InterruptedException {
-        Assumptions.assumeTrue(Mounted.canMount(), "needs root and /dev/fuse");
+        Needs.fuse();
+        Needs.loopDevices();
         MountedDevice.showConnections();
         base = Files.createTempDirectory(Path.of("/tmp"), "fuse-test-");
         second = Files.createDirectory(base.resolve("second"));
@@ -41,7 +42,7 @@ class MountedDeviceTest {
             file.setLength(1 << 20);
         }
         loop = output("losetup", "-f", "--show", image.toString());
-        Assumptions.assumeTrue(loop.startsWith("/dev/loop"), "no loop devices");
+        assertThat(loop).startsWith("/dev/loop");
     }
 
     @AfterEach

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
@@ -13,6 +12,7 @@ import org.scoutfs.fuse.MemoryVfs;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Simulation;
 import org.scoutfs.host.Uninterruptibly;
+import org.scoutfs.testing.Needs;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
@@ -31,7 +31,7 @@ class ClosedFilesTest {
 
     @BeforeEach
     void open() throws FsException {
-        Assumptions.assumeTrue(Simulation.isAvailable(), "needs --add-opens java.base/java.lang=ALL-UNNAMED");
+        Needs.that(Simulation.isAvailable(), "--add-opens java.base/java.lang=ALL-UNNAMED");
         simulation = new Simulation(1);
         host = simulation.host(1);
         MemoryVfs vfs = new MemoryVfs(false) {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.Mounted;
 import org.scoutfs.fuse.Transport;
+import org.scoutfs.testing.Needs;
 
 /** Readers over io_uring give way to their callers, and to nobody else for long. */
 @Timeout(value = 60, unit = SECONDS)
@@ -32,7 +32,7 @@ class CourtesyTest {
 
     @Test
     void readersGiveWayOnlyWhileRequestsComeFast() throws Exception {
-        Assumptions.assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "needs two processors");
+        Needs.machine(Runtime.getRuntime().availableProcessors() > 1, "two processors");
         try (Mounted m = new Mounted(FuseOptions.of("memory").withTransport(Transport.IO_URING))) {
             Thread caller = Thread.ofPlatform().start(() -> {
                 while (!Thread.currentThread().isInterrupted()) {
@@ -51,7 +51,7 @@ class CourtesyTest {
 
     @Test
     void readersOfBusyProcessorsAreNotStarved() throws Exception {
-        Assumptions.assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "needs two processors");
+        Needs.machine(Runtime.getRuntime().availableProcessors() > 1, "two processors");
         List<Thread> busy = new ArrayList<>();
         try (Mounted m = new Mounted(FuseOptions.of("memory").withTransport(Transport.IO_URING))) {
             for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {

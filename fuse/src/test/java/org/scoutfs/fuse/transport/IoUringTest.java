@@ -3,9 +3,9 @@ package org.scoutfs.fuse.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.testing.Needs;
 
 /** When commands go to the kernel. These do nothing there, and are completed at once. */
 class IoUringTest {
@@ -13,7 +13,7 @@ class IoUringTest {
 
     @BeforeEach
     void make() throws Exception {
-        Assumptions.assumeTrue(IoUring.probe() == 0, "needs io_uring");
+        Needs.machine(IoUring.probe() == 0, "io_uring");
         ring = IoUring.make(8);
     }
 

@@ -1,0 +1,5 @@
+/** What the tests of all modules share: how they are skipped, and what a failure shows. */
+@NullMarked
+package org.scoutfs.testing;
+
+import org.jspecify.annotations.NullMarked;

@@ -103,17 +103,19 @@ final class EmbeddedFile implements VolumeFile {
 
     @Override
     public void stage(long version, long offset, MemorySegment bytes) throws FsException {
-        int count = Attempt.to(
-                "bring contents back into the file",
-                () -> vfs.archiveFiles()
-                        .stage(
-                                file,
-                                version,
-                                offset,
-                                Math.toIntExact(bytes.byteSize()),
-                                ArchiveFiles.StageSource.of(bytes)));
-        if (count != bytes.byteSize()) {
-            throw new FsException(Errno.EIO, "the mount staged " + count + " of " + bytes.byteSize() + " bytes");
+        // after a part was staged, the next call reports why the rest was not
+        for (long done = 0; done < bytes.byteSize(); ) {
+            long at = offset + done;
+            MemorySegment rest = bytes.asSlice(done);
+            done += Attempt.to(
+                    "bring contents back into the file",
+                    () -> vfs.archiveFiles()
+                            .stage(
+                                    file,
+                                    version,
+                                    at,
+                                    Math.toIntExact(rest.byteSize()),
+                                    ArchiveFiles.StageSource.of(rest)));
         }
     }
 

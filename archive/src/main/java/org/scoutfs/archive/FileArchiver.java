@@ -135,7 +135,8 @@ final class FileArchiver {
         if (!needsCopy(ino, file, state)) {
             return Result.of(Outcome.CURRENT);
         }
-        if (state.offline() > 0) {
+        // not for blocks beyond the end, which an interrupted truncate leaves offline
+        if (state.offline() > 0 && !file.offline(0, state.size()).isEmpty()) {
             stager.stage(ino);
             state = file.state();
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FileVersion;
@@ -11,6 +12,7 @@ import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Timespec;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -32,31 +34,48 @@ final class Mender {
      * @throws DamagedObjectException if there is no sound copy anywhere
      */
     void mend(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store) throws IOException, FsException {
-        Place place = state.offline() == 0
-                ? new Copier(store, () -> false).copy(ino, file, state)
+        ArchiveRecord record = state.offline() == 0
+                ? copyFromVolume(ino, file, state, store)
                 : copyFromOthers(ino, file, state, store);
-        if (place == null || file.state().version() != state.version()) {
+        if (record == null || file.state().version() != state.version()) {
             throw new DamagedObjectException("it has changed meanwhile; the agent archives it again");
         }
-        file.setRecord(store.recordName(), new ArchiveRecord(store, place, state, clock).text());
+        file.setRecord(store.recordName(), record.text());
     }
 
-    private Place copyFromOthers(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
+    private @Nullable ArchiveRecord copyFromVolume(
+            long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store) throws IOException, FsException {
+        Place place = new Copier(store, () -> false).copy(ino, file, state);
+        return place == null ? null : new ArchiveRecord(store, place, state, clock);
+    }
+
+    /** The copy keeps its version: the file may have changed since, in blocks that are online. */
+    private ArchiveRecord copyFromOthers(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
             throws IOException, FsException {
-        try (Sources.Source source = new Sources(stores).openElsewhere(ino, file, state, store);
+        Sources sources = new Sources(stores);
+        Sources.Released released = sources.released(ino, file, state);
+        try (Sources.Source source = sources.openElsewhere(ino, file, released, store);
                 Arena arena = Arena.ofConfined()) {
-            return copy(source.object(), version(ino, state, source.object()), store, arena);
+            StoredObject object = source.object();
+            Place place = copy(object, version(ino, released.mtime(), source), store, arena);
+            return new ArchiveRecord(
+                    store.id(),
+                    place,
+                    object.size(),
+                    released.mtime(),
+                    clock.wallTime().seconds());
         }
     }
 
-    private static FileVersion version(long ino, VolumeFile.State state, StoredObject object) {
+    private static FileVersion version(long ino, Timespec mtime, Sources.Source source) {
+        StoredObject object = source.object();
         long holes = 0;
         for (long part = 0; part < object.endPart(); ) {
             long stored = object.nextStored(part);
             holes += (stored - part) * ArchiveStore.PART_BYTES;
             part = stored + 1;
         }
-        return new FileVersion(ino, state.version(), object.size(), holes, state.mtime());
+        return new FileVersion(ino, source.version(), object.size(), holes, mtime);
     }
 
     private static Place copy(StoredObject object, FileVersion version, ArchiveStore store, Arena arena)

@@ -15,28 +15,34 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.OfflineVersion;
+import org.scoutfs.format.Timespec;
 
 /**
- * Finds the object that holds the contents of the offline blocks of a file, in the fastest store that works. While a
- * file has offline blocks, nothing changes what those blocks hold: every write and truncate waits for them first. So it
- * is the object of the version at which they were released, which is
+ * Finds the object that holds the contents of the offline blocks of a file, in the fastest store that works. Nothing
+ * changes what an offline block holds, so that is the object of the version at which it was released
+ * ({@link #released}):
  *
  * <ol>
- *   <li>that of the record, if it is of the version that the file has now;
+ *   <li>that of the record, if it is of that version;
  *   <li>else the object with the same contents as that of another store whose record is of that version;
  *   <li>else, if no record is, the latest object of that version in the store: another agent wrote its record over a
  *       newer one;
- *   <li>else that of the record, if the file has only grown since by fallocate, which alone does not wait: later
- *       version, no smaller, same time of modification. What is beyond the recorded size was never released.
+ *   <li>else that of the record, if the file has only grown since by fallocate, on a mount that keeps no
+ *       {@link OfflineVersion}: later version, larger, same time of modification.
  * </ol>
  *
  * <p>All threads.
  */
 final class Sources {
     private final List<StoreSpeed> stores;
+    private final boolean acceptsOlder;
 
-    /** An object, and the store that it comes from. */
-    record Source(StoreSpeed from, StoredObject object) implements AutoCloseable {
+    /** What a file was when its offline blocks were released. */
+    record Released(long version, long size, Timespec mtime) {}
+
+    /** An object, the store that it comes from, and the version of the file that it holds. */
+    record Source(StoreSpeed from, StoredObject object, long version) implements AutoCloseable {
         @Override
         public void close() throws IOException {
             object.close();
@@ -44,7 +50,47 @@ final class Sources {
     }
 
     public Sources(List<ArchiveStore> stores) {
+        this(stores, false);
+    }
+
+    /** @param acceptsOlder an administrator vouches that offline blocks are of the last version that was archived */
+    Sources(List<ArchiveStore> stores, boolean acceptsOlder) {
         this.stores = stores.stream().map(StoreSpeed::new).toList();
+        this.acceptsOlder = acceptsOlder;
+    }
+
+    /** The present version, unless the file has changed while blocks were offline. */
+    Released released(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
+        Released present = new Released(state.version(), state.size(), state.mtime());
+        Released archived = null;
+        for (StoreSpeed store : stores) {
+            ArchiveRecord record = ArchiveRecord.of(ino, file, store.store());
+            if (record == null) {
+                continue;
+            }
+            long version = record.object().version();
+            if (version == state.version()) {
+                return present;
+            }
+            if (isBefore(version, state.version()) && (archived == null || isBefore(archived.version(), version))) {
+                archived = new Released(version, record.size(), record.mtime());
+            }
+        }
+        if (acceptsOlder && archived != null) {
+            return archived;
+        }
+        OfflineVersion noted = OfflineVersion.parse(file.record(OfflineVersion.NAME));
+        if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
+            return present;
+        }
+        // A later version was archived, so it was online. The kernel module has released it and left the attribute.
+        return archived != null && isBefore(noted.version(), archived.version())
+                ? archived
+                : new Released(noted.version(), noted.size(), noted.mtime());
+    }
+
+    private static boolean isBefore(long version, long other) {
+        return Long.compareUnsigned(version, other) < 0;
     }
 
     /** Whether there is a store besides some. */
@@ -60,8 +106,7 @@ final class Sources {
      * @throws ColdObjectException if it has to be brought back first, and no other store has it now
      * @throws IOException if a store that may have it does not answer
      */
-    Source open(long ino, VolumeFile file, VolumeFile.State state, Set<StoreSpeed> not)
-            throws IOException, FsException {
+    Source open(long ino, VolumeFile file, Released state, Set<StoreSpeed> not) throws IOException, FsException {
         List<StoreSpeed> order = new ArrayList<>(stores);
         order.removeAll(not);
         order.sort(Comparator.comparingLong(StoreSpeed::expectedNanos));
@@ -69,7 +114,8 @@ final class Sources {
         @Nullable IOException why = null;
         for (StoreSpeed store : order) {
             try {
-                return new Source(store, open(ino, file, state, store.store(), contents));
+                Place place = find(ino, file, state, store.store(), contents);
+                return new Source(store, store.store().open(place), place.name().version());
             } catch (IOException e) {
                 why = why == null ? e : moreHopeful(why, e);
                 if (!(e instanceof DamagedObjectException)) {
@@ -80,9 +126,8 @@ final class Sources {
         throw why == null ? new DamagedObjectException("no store has a sound copy") : why;
     }
 
-    /** As {@link #open(long, VolumeFile, VolumeFile.State, Set)}, in all stores but one. */
-    Source openElsewhere(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore not)
-            throws IOException, FsException {
+    /** As {@link #open(long, VolumeFile, Released, Set)}, in all stores but one. */
+    Source openElsewhere(long ino, VolumeFile file, Released state, ArchiveStore not) throws IOException, FsException {
         return open(
                 ino,
                 file,
@@ -91,10 +136,10 @@ final class Sources {
     }
 
     /**
-     * Says which objects have the contents that a file has now. The number of its version alone does not: after a loss
+     * Says which objects have the contents that were released. The number of its version alone does not: after a loss
      * of power it comes again.
      */
-    private Predicate<ObjectName> contents(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
+    private Predicate<ObjectName> contents(long ino, VolumeFile file, Released state) throws FsException {
         for (StoreSpeed store : stores) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store.store());
             if (record != null && record.object().version() == state.version()) {
@@ -120,23 +165,24 @@ final class Sources {
      */
     static StoredObject open(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
             throws IOException, FsException {
-        return open(ino, file, state, store, _ -> true);
+        Released released = new Sources(List.of(store)).released(ino, file, state);
+        return store.open(find(ino, file, released, store, _ -> true));
     }
 
-    private static StoredObject open(
-            long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store, Predicate<ObjectName> contents)
+    private static Place find(
+            long ino, VolumeFile file, Released state, ArchiveStore store, Predicate<ObjectName> contents)
             throws IOException, FsException {
         ArchiveRecord record = ArchiveRecord.of(ino, file, store);
         if (record != null && record.object().version() == state.version()) {
-            return store.open(record.place());
+            return record.place();
         }
         // a packed store would have to be searched as a whole
         Place found = record == null && store.isPacked() ? null : store.find(ino, state.version(), contents);
         if (found != null) {
-            return store.open(found);
+            return found;
         }
         if (record != null && grewSince(record, state)) {
-            return store.open(record.place());
+            return record.place();
         }
         throw new DamagedObjectException(
                 record == null
@@ -144,12 +190,13 @@ final class Sources {
                         : "its record is of version "
                                 + Long.toUnsignedString(record.object().version())
                                 + ", it is at " + Long.toUnsignedString(state.version())
-                                + ": something else released it");
+                                + ": something else released it. If nothing but the agent releases files, 'scoutfs"
+                                + " archive stage --accept-older' stages it");
     }
 
-    private static boolean grewSince(ArchiveRecord record, VolumeFile.State state) {
-        return Long.compareUnsigned(record.object().version(), state.version()) < 0
-                && record.size() <= state.size()
+    private static boolean grewSince(ArchiveRecord record, Released state) {
+        return isBefore(record.object().version(), state.version())
+                && record.size() < state.size()
                 && record.mtime().equals(state.mtime());
     }
 }

@@ -26,6 +26,12 @@ public final class StageCommand extends FilesCommand {
             description = "Bring back all files of the volume.")
     private boolean all;
 
+    @Option(
+            names = "--accept-older",
+            description = "If a file has changed since it was archived, stage its offline parts from that copy. If"
+                    + " something else than the agent has released it, it gets old bytes without an error.")
+    private boolean acceptOlder;
+
     @Override
     boolean isForAll() {
         return all;
@@ -34,7 +40,7 @@ public final class StageCommand extends FilesCommand {
     @Override
     boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
             throws FsException, IOException, InterruptedException {
-        Sources sources = new Sources(stores);
+        Sources sources = new Sources(stores, acceptOlder);
         AtomicBoolean complete = new AtomicBoolean(true);
         if (all) {
             complete.set(new StageAll(volume, sources, host.clock(), log).run() == 0);

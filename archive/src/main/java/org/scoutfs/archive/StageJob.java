@@ -26,6 +26,10 @@ final class StageJob {
     private static final long PART = ArchiveStore.PART_BYTES;
     private static final int SLICE_PARTS = 32;
     private static final int ROUNDS_MAX = 3;
+    /** At one part of a file whose version keeps rising. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    private static final long END_OF_ANY_FILE = Long.MAX_VALUE & -BLOCK;
 
     /** How a slice ended. */
     enum Outcome {
@@ -45,7 +49,12 @@ final class StageJob {
 
     private volatile long wantedByte;
     private @Nullable StagePlan plan;
+    /** The version that the offline blocks are of. */
     private long plannedVersion;
+    /** The file as it was seen last; set by each slice. */
+    @SuppressWarnings("NullAway.Init")
+    private VolumeFile.State current;
+
     private int rounds;
     private @Nullable String damage;
 
@@ -96,23 +105,25 @@ final class StageJob {
             if (!state.regular() || state.offline() == 0) {
                 return Outcome.DONE;
             }
-            try (Sources.Source source = sources.open(ino, file, state, Set.of());
+            current = state;
+            Sources.Released released = sources.released(ino, file, state);
+            try (Sources.Source source = sources.open(ino, file, released, Set.of());
                     Arena arena = Arena.ofConfined()) {
-                return slice(file, state, source, arena);
+                return slice(file, released, source, arena);
             }
         }
     }
 
-    private Outcome slice(VolumeFile file, VolumeFile.State state, Sources.Source source, Arena arena)
+    private Outcome slice(VolumeFile file, Sources.Released released, Sources.Source source, Arena arena)
             throws IOException, FsException {
         StoredObject object = source.object();
         StagePlan parts = plan;
-        if (parts == null || plannedVersion != state.version()) {
+        if (parts == null || plannedVersion != released.version()) {
             parts = new StagePlan(PART);
-            long blocks = (object.size() + BLOCK - 1) / BLOCK;
-            file.offline(0, Math.min(blocks * BLOCK, state.size())).forEach(parts::add);
+            file.offline(0, Math.min(wholeBlocks(object.size()), current.size()))
+                    .forEach(parts::add);
             plan = parts;
-            plannedVersion = state.version();
+            plannedVersion = released.version();
         }
         MemorySegment buffer = arena.allocate(Math.min(PART, object.size() + BLOCK & -BLOCK), BLOCK);
         for (int i = 0; i < SLICE_PARTS; i++) {
@@ -125,7 +136,7 @@ final class StageJob {
             if (stop.getAsBoolean()) {
                 return Outcome.STOPPED;
             }
-            parts.done(stage(file, state, source, next, buffer));
+            parts.done(stage(file, released, source, next, buffer));
         }
         if (!parts.isDone()) {
             return Outcome.AGAIN;
@@ -135,11 +146,30 @@ final class StageJob {
         }
         markUsed(object);
         VolumeFile.State now = file.state();
-        if (now.offline() > 0 && now.version() == state.version()) {
+        if (now.offline() > 0 && source.version() == released.version()) {
+            zeroFrom(file, wholeBlocks(object.size()), buffer);
+            now = file.state();
+        }
+        if (now.offline() > 0
+                && !file.offline(0, now.size()).isEmpty()
+                && sources.released(ino, file, now).version() == released.version()) {
             return onceMore(now);
         }
         log.count(AgentCount.FILES_STAGED, 1);
         return Outcome.DONE;
+    }
+
+    /** Blocks that were allocated beyond the end held nothing. A release that was cut short leaves them offline. */
+    private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException {
+        if (punch(file, from, END_OF_ANY_FILE) || from >= current.size()) {
+            return;
+        }
+        buffer.fill((byte) 0);
+        for (VolumeFile.Range range : file.offline(from, current.size())) {
+            for (long at = range.from(); at < range.to(); at += buffer.byteSize()) {
+                stageOffline(file, at, buffer);
+            }
+        }
     }
 
     /** Somebody has released it while it came back. */
@@ -156,16 +186,20 @@ final class StageJob {
 
     /** The first part of some, or all those that begin them and are one hole in the archive. @return which ones */
     private StagePlan.Parts stage(
-            VolumeFile file, VolumeFile.State state, Sources.Source source, StagePlan.Parts parts, MemorySegment buffer)
+            VolumeFile file,
+            Sources.Released released,
+            Sources.Source source,
+            StagePlan.Parts parts,
+            MemorySegment buffer)
             throws IOException, FsException {
         long first = parts.first();
         long stored = source.object().nextStored(first);
         StagePlan.Parts hole = new StagePlan.Parts(first, Math.min(stored, parts.end()));
-        if (hole.end() > first && punch(file, state.version(), hole)) {
+        if (hole.end() > first && punch(file, hole.first() * PART, hole.end() * PART)) {
             return hole;
         }
         StagePlan.Parts one = new StagePlan.Parts(first, first + 1);
-        stagePart(file, state, source, one, buffer);
+        stagePart(file, released, source, one, buffer);
         return one;
     }
 
@@ -173,13 +207,14 @@ final class StageJob {
      * Offline blocks that held nothing but zeros, as those that fallocate gave ahead, become a hole. Not possible for
      * files that are executed or protected from change, and where blocks were half brought back.
      */
-    private static boolean punch(VolumeFile file, long version, StagePlan.Parts hole) throws FsException {
+    private boolean punch(VolumeFile file, long from, long to) throws FsException {
         try {
-            for (VolumeFile.Range range : file.offline(hole.first() * PART, hole.end() * PART)) {
-                // the file may end within its last block
-                long end = range.to() + BLOCK - 1 & -BLOCK;
-                file.punch(version, range.from(), end - range.from());
-            }
+            // the file may end within its last block
+            forEachOffline(
+                    file,
+                    from,
+                    to,
+                    range -> file.punch(current.version(), range.from(), wholeBlocks(range.to()) - range.from()));
             return true;
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
@@ -191,12 +226,16 @@ final class StageJob {
 
     /** One damaged part does not keep the others from coming back. */
     private void stagePart(
-            VolumeFile file, VolumeFile.State state, Sources.Source source, StagePlan.Parts part, MemorySegment buffer)
+            VolumeFile file,
+            Sources.Released released,
+            Sources.Source source,
+            StagePlan.Parts part,
+            MemorySegment buffer)
             throws IOException, FsException {
         long offset = part.first() * PART;
         MemorySegment contents;
         try {
-            contents = read(file, state, source, part.first(), buffer);
+            contents = read(file, released, source, part.first(), buffer);
         } catch (DamagedObjectException e) {
             damage = e.getMessage();
             int failed = volume.failWaiting(ino, offset, PART);
@@ -205,22 +244,18 @@ final class StageJob {
                     + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + e.getMessage());
             return;
         }
-        if (StoredObject.isZero(contents) && punch(file, state.version(), part)) {
+        if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }
-        long bytes = Math.min(contents.byteSize(), state.size() - offset);
-        if (offset + bytes < state.size() && bytes % BLOCK != 0) {
-            // the file has grown since: what follows in this block is zero
-            long whole = bytes + BLOCK - 1 & -BLOCK;
-            buffer.asSlice(bytes, whole - bytes).fill((byte) 0);
-            bytes = Math.min(whole, state.size() - offset);
-        }
-        stageOffline(file, state.version(), offset, buffer.asSlice(0, bytes));
+        // if the file has grown since, what follows in this block is zero
+        long whole = wholeBlocks(contents.byteSize());
+        buffer.asSlice(contents.byteSize(), whole - contents.byteSize()).fill((byte) 0);
+        stageOffline(file, offset, buffer.asSlice(0, whole));
     }
 
     /** From another store if this one does not have the part or does not answer. */
     private MemorySegment read(
-            VolumeFile file, VolumeFile.State state, Sources.Source source, long part, MemorySegment buffer)
+            VolumeFile file, Sources.Released released, Sources.Source source, long part, MemorySegment buffer)
             throws IOException, FsException {
         try {
             return read(source, part, buffer);
@@ -230,7 +265,7 @@ final class StageJob {
             while (sources.hasOthers(tried)) {
                 Sources.Source other;
                 try {
-                    other = sources.open(ino, file, state, tried);
+                    other = sources.open(ino, file, released, tried);
                 } catch (IOException none) {
                     throw Sources.moreHopeful(why, none);
                 }
@@ -260,11 +295,47 @@ final class StageJob {
     }
 
     /** Only what is offline: staging would give blocks to holes. */
-    private void stageOffline(VolumeFile file, long version, long offset, MemorySegment bytes) throws FsException {
-        for (VolumeFile.Range range : file.offline(offset, offset + bytes.byteSize())) {
-            file.stage(version, range.from(), bytes.asSlice(range.from() - offset, range.to() - range.from()));
-            log.count(AgentCount.BYTES_STAGED, range.to() - range.from());
+    private void stageOffline(VolumeFile file, long offset, MemorySegment bytes) throws FsException {
+        forEachOffline(file, offset, offset + bytes.byteSize(), range -> {
+            long count = Math.min(range.to(), current.size()) - range.from();
+            if (count > 0) {
+                file.stage(current.version(), range.from(), bytes.asSlice(range.from() - offset, count));
+                log.count(AgentCount.BYTES_STAGED, count);
+            }
+        });
+    }
+
+    /** Brings offline blocks online, at the version of {@link #current}. */
+    @FunctionalInterface
+    private interface Fill {
+        void fill(VolumeFile.Range offline) throws FsException;
+    }
+
+    /**
+     * Goes on if the file changes in blocks that are online, as it does with each store through a mapping. The ranges
+     * are read after the version: so no block is overwritten that another thread has staged and a program has changed.
+     */
+    private void forEachOffline(VolumeFile file, long from, long to, Fill fill) throws FsException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                for (VolumeFile.Range range : file.offline(from, to)) {
+                    fill.fill(range);
+                }
+                return;
+            } catch (FsException e) {
+                if (e.errno() != Errno.ESTALE || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                current = file.state();
+                if (sources.released(ino, file, current).version() != plannedVersion) {
+                    throw e;
+                }
+            }
         }
+    }
+
+    private static long wholeBlocks(long bytes) {
+        return Math.min(bytes, END_OF_ANY_FILE) + BLOCK - 1 & -BLOCK;
     }
 
     private void markUsed(StoredObject object) {

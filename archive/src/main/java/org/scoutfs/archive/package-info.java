@@ -15,8 +15,9 @@
  *   <li>An object is durable before a record names it; a record is durable before the position is behind its file.
  *   <li>A file is released only at the version that its records name, with an object in each store that is there and
  *       whose table is sound.
- *   <li>What an offline block held does not change until it is back: all but fallocate waits for it. A record is never
- *       replaced while the agent sees offline blocks.
+ *   <li>What an offline block held does not change until it is back. If the version of the file rises meanwhile, the
+ *       mount notes the earlier one ({@link org.scoutfs.format.OfflineVersion}). A record is never replaced by one of a
+ *       later version while the agent sees offline contents.
  *   <li>No byte goes back whose checksum was not compared.
  * </ol>
  *
@@ -30,8 +31,9 @@
  * written, truncated               it is released            RELEASE compares the version in the volume: ESTALE, left alone
  * written, truncated               it comes back             both wait for all they touch. Then STAGE: ESTALE; looked at again
  * truncated to 0                   it comes back             does not wait. STAGE: ESTALE; nothing offline is left
- * grown by fallocate               it is offline             new version, old contents: Locator takes the recorded object (no smaller,
- *                                                            same mtime); to archive the new version it is brought back first
+ * grown by fallocate, stored       it is offline             new version, old contents of offline blocks: Sources takes the object of the noted
+ * through a mapping                                          version; to archive the new version it is staged first
+ * the same                         it is staged              STAGE: ESTALE; what is still offline is staged at the new version
  * renamed, linked                  at any moment             files are opened by inode number
  * unlinked                         it is copied              the open file is copied on; an object that prune takes away
  * unlinked                         somebody waits            can be opened no more: the wait ends with EIO

@@ -358,7 +358,7 @@ final class FakeVolume implements Volume {
         @Override
         public List<Range> offline(long from, long to) {
             List<Range> found = new ArrayList<>();
-            int last = (int) ((to + BLOCK - 1) / BLOCK);
+            int last = (int) Math.min(Integer.MAX_VALUE, Math.ceilDiv(to, BLOCK));
             for (int block = inode.offline.nextSetBit((int) (from / BLOCK)); block >= 0 && block < last; ) {
                 int end = Math.min(inode.offline.nextClearBit(block), last);
                 found.add(new Range((long) block * BLOCK, Math.min(to, (long) end * BLOCK)));

@@ -1,12 +1,16 @@
 package org.scoutfs.catalog;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.OfflineVersion;
 
 /** What becomes of the contents of regular files that are only in a store. */
 final class RestoredContents {
     private static final int BLOCK_SHIFT = 12;
+    private static final byte[] OFFLINE_VERSION = OfflineVersion.NAME.getBytes(StandardCharsets.US_ASCII);
 
     private RestoredContents() {}
 
@@ -47,6 +51,13 @@ final class RestoredContents {
         }
         item.setOfflineBlocks(sum);
         return offline;
+    }
+
+    /** All but the {@link OfflineVersion}: the offline blocks are now of the version that the file was given. */
+    static List<CatalogInode.Xattr> xattrs(CatalogInode inode) {
+        return inode.xattrs().stream()
+                .filter(xattr -> !Arrays.equals(xattr.name(), OFFLINE_VERSION))
+                .toList();
     }
 
     /** Blocks behind the end were only reserved. */

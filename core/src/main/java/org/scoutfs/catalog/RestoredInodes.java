@@ -112,7 +112,7 @@ final class RestoredInodes implements CatalogReader.Files {
             throw new CorruptionException("it has the mode " + Integer.toOctalString(item.mode()) + " and "
                     + (target == null ? "no" : "a") + " target of a symbolic link");
         }
-        List<CatalogInode.Xattr> xattrs = inode.xattrs();
+        List<CatalogInode.Xattr> xattrs = RestoredContents.xattrs(inode);
         if (Long.compareUnsigned(item.nextXattrId(), xattrs.size()) < 0) {
             item.setNextXattrId(xattrs.size());
         }

@@ -2,6 +2,7 @@ package org.scoutfs.fs;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.lock.ClusterLock;
@@ -78,4 +79,17 @@ public interface ExtendedAttributes {
      * @param changed copy of the inode's item that will be written
      */
     void dropCapability(Modification change, Inode inode, InodeItem changed) throws FsException;
+
+    /** The value, or null, of an attribute of an inode that {@code change} has locked. */
+    default byte @Nullable [] getWithin(Modification change, Inode inode, byte[] name) throws FsException {
+        throw new FsException(Errno.EOPNOTSUPP);
+    }
+
+    /**
+     * Sets, or with a null value removes, an attribute whose tags have no effects. Called as {@link #dropCapability}.
+     */
+    default void setWithin(Modification change, Inode inode, InodeItem changed, byte[] name, byte @Nullable [] value)
+            throws FsException {
+        throw new FsException(Errno.EOPNOTSUPP);
+    }
 }

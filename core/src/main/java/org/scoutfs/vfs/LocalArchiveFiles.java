@@ -278,7 +278,11 @@ final class LocalArchiveFiles implements ArchiveFiles {
             throw new FsException(Errno.EINVAL);
         }
         long last = wraps(offset, length) ? -1L >>> SHIFT : offset + length - 1 >>> SHIFT;
-        notices.settle(ino);
+        // An agent asks between reading the version and staging at it. Stores that arrived now would raise the version,
+        // each time if a program keeps storing; and they change no offline extent.
+        if (vfs.getattr(ino).offlineBlocks() == 0) {
+            notices.settle(ino);
+        }
         Inode inode = fs.get(ino, false);
         List<ArchiveContents.Extent> found;
         try {

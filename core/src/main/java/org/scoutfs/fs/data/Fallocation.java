@@ -71,10 +71,14 @@ final class Fallocation {
      */
     private long batch(Modification m, Inode inode, long first, long last, long newEnd, boolean killSuidgid)
             throws FsException {
-        m.expect(inode, false);
+        boolean mayGrow = newEnd > inode.item().size();
+        m.expect(inode, mayGrow);
         m.hold(true);
         try {
             data.fs().items().dirty(inode.key(), m.group(inode));
+            if (mayGrow) {
+                OfflineVersions.beforeChange(data, m, inode);
+            }
             InodeItem changed = inode.copyForChange();
             Privileges.drop(data, m, inode, changed, killSuidgid);
             Extents extents = data.extents(inode.ino(), m.group(inode));
@@ -98,14 +102,16 @@ final class Fallocation {
             if (block > last) {
                 processed = newEnd;
             }
-            if (block > first && processed > changed.size()) {
+            boolean grown = block > first && processed > changed.size();
+            if (grown) {
                 changed.setSize(processed);
-                // mtime stays: while contents are offline, an archive agent knows by it that only the size has changed
+                // mtime stays, as in the kernel module
                 changed.setCtime(data.fs().now());
                 changed.setVersion(changed.version() + 1);
                 changed.setDataVersion(changed.dataVersion() + 1);
             }
-            m.update(inode, changed, false);
+            // Archive agents find changed files by data_seq.
+            m.update(inode, changed, grown);
             // Out of blocks in this transaction: the next hold commits first and brings more.
             if (failure != null && failure.errno() != Errno.ENOBUFS) {
                 throw failure;

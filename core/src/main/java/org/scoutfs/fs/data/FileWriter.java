@@ -164,7 +164,7 @@ final class FileWriter {
                 data.quota().check(QuotaCheck.OP_DATA, item.proj(), item.uid(), item.gid());
             }
             OfflineWaits.@Nullable Waiter waiter = isMapped()
-                    ? null
+                    ? offlineEdge(m, item)
                     : data.offline(
                             item, ino, m.group(inode), 0, DataContext.lastBlock(item.size()), OfflineWaits.WRITE);
             if (waiter == null) {
@@ -178,6 +178,26 @@ final class FileWriter {
             data.pages().writeback().unreserve(reserved);
             reserved = 0;
         }
+    }
+
+    /**
+     * The rest of an offline block that is written in part would become zeros. A kernel has no page of such a block, so
+     * its write-back never waits here.
+     */
+    private OfflineWaits.@Nullable Waiter offlineEdge(Modification m, InodeItem item) throws FsException {
+        if (item.offlineBlocks() == 0 || length == 0) {
+            return null;
+        }
+        for (long edge : new long[] {offset, offset + length}) {
+            if ((edge & (BLOCK - 1)) != 0 && edge < item.size()) {
+                OfflineWaits.@Nullable Waiter waiter =
+                        data.offline(item, ino, m.group(inode), edge >>> SHIFT, edge >>> SHIFT, OfflineWaits.WRITE);
+                if (waiter != null) {
+                    return waiter;
+                }
+            }
+        }
+        return null;
     }
 
     private boolean isMapped() {
@@ -247,6 +267,9 @@ final class FileWriter {
         long last = (position + bytes - 1) >>> SHIFT;
         try {
             fs.items().dirty(inode.key(), m.group(inode));
+            if (visible) {
+                OfflineVersions.beforeChange(data, m, inode);
+            }
             InodeItem changed = inode.copyForChange();
             if (purpose == Purpose.WRITE && !privilegesDropped) {
                 Privileges.drop(data, m, inode, changed, killSuidgid);

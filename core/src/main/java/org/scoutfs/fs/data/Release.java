@@ -57,6 +57,7 @@ final class Release {
         try {
             data.fs().items().dirty(inode.key(), m.group(inode));
             InodeItem changed = inode.copyForChange();
+            OfflineVersions.beforeRelease(data, m, inode, changed);
             int done = releaseSome(m, inode, from, last, changed);
             if (done > 0) {
                 m.update(inode, changed, false);

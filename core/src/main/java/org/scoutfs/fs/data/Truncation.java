@@ -89,6 +89,10 @@ final class Truncation {
         m.hold(false);
         try {
             data.fs().items().dirty(inode.key(), m.group(inode));
+            if (size > inode.item().size()) {
+                // A smaller size leaves nothing offline.
+                OfflineVersions.beforeChange(data, m, inode);
+            }
             InodeItem changed = inode.copyForChange();
             Privileges.drop(data, m, inode, changed, killSuidgid);
             if (size != changed.size()) {

@@ -28,7 +28,8 @@
  *
  * <p><b>Offline contents.</b> Whoever needs blocks that are offline registers in
  * {@link org.scoutfs.fs.data.OfflineWaits} under the group lock, gives up everything and begins again when told;
- * nothing was changed before. Exempt is what the kernel writes back from a mapping: a revocation waits for it.
+ * nothing was changed before. Exempt is what the kernel writes back from a mapping: a revocation waits for it. A change
+ * that raises the version while blocks stay offline calls {@link org.scoutfs.fs.data.OfflineVersions} first.
  * {@link org.scoutfs.fs.data.Release}, {@link org.scoutfs.fs.data.Staging}, {@link org.scoutfs.fs.data.OfflinePunch}
  * and {@link org.scoutfs.fs.data.BlockMove} move blocks between online and offline in batches of one hold each; none
  * moves data_seq or times of what it stages into. They finish a truncate that a crash interrupted, as everything does

@@ -270,4 +270,15 @@ public final class Xattrs implements ExtendedAttributes {
             inode.setWithoutCapability(true);
         }
     }
+
+    @Override
+    public byte @Nullable [] getWithin(Modification change, Inode inode, byte[] name) throws FsException {
+        return read(inode.ino(), name, change.group(inode));
+    }
+
+    @Override
+    public void setWithin(Modification change, Inode inode, InodeItem changed, byte[] name, byte @Nullable [] value)
+            throws FsException {
+        changes.writeWithin(change, inode, changed, name, value);
+    }
 }

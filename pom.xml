@@ -28,6 +28,7 @@
         <module>archive</module>
         <module>app</module>
         <module>bench</module>
+        <module>summary</module>
     </modules>
 
     <properties>
@@ -56,6 +57,9 @@
         <s3proxy.version>2.6.0</s3proxy.version>
         <slf4j.version>2.0.17</slf4j.version>
 
+        <!-- In all modules but core, javac ends before the JVM's second compiler has paid for itself. -->
+        <javac.jit-level>1</javac.jit-level>
+
         <!-- Every lint but three:
              processing: complains about annotations that no processor claims, which is normal for most of ours;
              restricted: warns at each native memory call; org.scoutfs is native memory throughout, and the launcher
@@ -76,7 +80,7 @@
 
         <!-- What every JVM that runs our tests is given. Huge pages, here and for the compiler: where page faults are expensive, as in many virtual
              machines, a quarter of the time goes into them. -->
-        <test.jvm>-Xmx3g -XX:+UseSerialGC -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm>
+        <test.jvm>-Xmx3g -XX:+UseSerialGC -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -Djunit.jupiter.extensions.autodetection.enabled=true -Dslf4j.internal.verbosity=ERROR</test.jvm>
         <!-- Integration tests and the daemons that they start live for seconds, so the second compiler costs more than it gives.
              Empty for long runs: -Dtest.short-lived= -->
         <test.short-lived>-XX:TieredStopAtLevel=1</test.short-lived>
@@ -87,6 +91,19 @@
         <argLine/>
         <!-- Unit test classes that run at the same time, each in a JVM of its own. -->
         <test.forks>3</test.forks>
+
+        <!-- The tiers of tests (CONTRIBUTING.md) as tag expressions. No test has the tag "off". -->
+        <tier.quick>!slow &amp; !system</tier.quick>
+        <tier.slow>off</tier.slow>
+        <tier.system>off</tier.system>
+        <test.tiers>(${tier.quick}) | (${tier.slow}) | (${tier.system})</test.tiers>
+        <test.unit-tags>${test.tiers}</test.unit-tags>
+        <test.integration-tags>${test.tiers}</test.integration-tags>
+        <!-- Where the tests of this build record their skips for the module summary. -->
+        <test.skips>${maven.multiModuleProjectDirectory}/target/skips/${maven.build.timestamp}</test.skips>
+
+        <!-- check: fail when a file is not formatted; apply: format it; skip: do nothing. -->
+        <style>check</style>
     </properties>
 
     <dependencyManagement>
@@ -308,8 +325,8 @@
                         <parameters>true</parameters>
                         <showWarnings>true</showWarnings>
                         <compilerArgs>
-                            <!-- It ends before the second compiler has paid for itself. -->
-                            <arg>-J-XX:TieredStopAtLevel=1</arg>
+                            <arg>-J-XX:TieredStopAtLevel=${javac.jit-level}</arg>
+                            <arg>-J-Xms1g</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J-XX:+UseTransparentHugePages</arg>
                             <arg>${lint}</arg>
@@ -328,6 +345,16 @@
                         <!-- The same everywhere; and as it happens, what takes long does not come last. -->
                         <runOrder>alphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
+                        <groups>${test.unit-tags}</groups>
+                        <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                        <systemPropertyVariables>
+                            <test.skips>${test.skips}</test.skips>
+                        </systemPropertyVariables>
+                        <environmentVariables>
+                            <!-- For users other than root, too: blkid, mkfs and others work on files. -->
+                            <PATH>${env.PATH}:/usr/sbin:/sbin</PATH>
+                            <LC_ALL>C.UTF-8</LC_ALL>
+                        </environmentVariables>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -341,13 +368,17 @@
                         <reuseForks>true</reuseForks>
                         <runOrder>alphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
+                        <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
+                            <test.skips>${test.skips}</test.skips>
                             <!-- Where the launcher is, for tests that start real processes. -->
                             <scoutfs.root>${maven.multiModuleProjectDirectory}</scoutfs.root>
                             <!-- As the launcher has it: the JVMs of commands and daemons start faster with their parsed classes. -->
                             <scoutfs.archive>${project.build.directory}/scoutfs.jsa</scoutfs.archive>
                         </systemPropertyVariables>
                         <environmentVariables>
+                            <PATH>${env.PATH}:/usr/sbin:/sbin</PATH>
+                            <LC_ALL>C.UTF-8</LC_ALL>
                             <SCOUTFS_JAVA_OPTS>${test.assertions}</SCOUTFS_JAVA_OPTS>
                             <!-- Most live too briefly to gain by early compilation. One test waits until a daemon gives up. -->
                             <SCOUTFS_DAEMON_JAVA_OPTS>${test.assertions} ${test.short-lived} -XX:CompileThresholdScaling=1 -Dscoutfs.signal_seconds=30</SCOUTFS_DAEMON_JAVA_OPTS>
@@ -391,7 +422,7 @@
                         </goals>
                         <configuration>
                             <forkCount>${test.forks}</forkCount>
-                            <excludedGroups>alone</excludedGroups>
+                            <groups>(${test.integration-tags}) &amp; !alone</groups>
                         </configuration>
                     </execution>
                     <execution>
@@ -403,7 +434,7 @@
                         </goals>
                         <configuration>
                             <forkCount>1</forkCount>
-                            <groups>alone</groups>
+                            <groups>(${test.integration-tags}) &amp; alone</groups>
                         </configuration>
                     </execution>
                 </executions>
@@ -412,6 +443,48 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- The tests tagged "slow", instead of the quick ones and the formatter. -->
+            <id>full</id>
+            <properties>
+                <tier.quick>off</tier.quick>
+                <tier.slow>slow &amp; !system</tier.slow>
+                <style>skip</style>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The tests tagged "system", instead of the quick ones and the formatter. -->
+            <id>system</id>
+            <properties>
+                <tier.quick>off</tier.quick>
+                <tier.system>system</tier.system>
+                <style>skip</style>
+            </properties>
+        </profile>
+        <profile>
+            <!-- A test that is asked for by name runs whatever its tier. -->
+            <id>named-unit-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <test.unit-tags>!off</test.unit-tags>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The same for -Dit.test. -->
+            <id>named-integration-tests</id>
+            <activation>
+                <property>
+                    <name>it.test</name>
+                </property>
+            </activation>
+            <properties>
+                <test.integration-tags>!off</test.integration-tags>
+            </properties>
+        </profile>
         <profile>
             <!-- A build without Error Prone and NullAway, for the launcher. It has a folder of its own: Maven would take its
                  unchecked classes for checked ones. -->

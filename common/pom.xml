@@ -73,7 +73,7 @@
                 <artifactId>exec-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- What BuildVersion reads. Empty outside of a git clone. -->
+                        <!-- What BuildVersion reads. Empty outside of a git clone. Written only when it changes, or the modules above are compiled again. -->
                         <id>commit</id>
                         <phase>process-resources</phase>
                         <goals>
@@ -83,7 +83,7 @@
                             <executable>sh</executable>
                             <arguments>
                                 <argument>-c</argument>
-                                <argument>mkdir -p "$(dirname "$0")"; git log -1 --format='%h of %cs' 2> /dev/null > "$0" || :</argument>
+                                <argument>mkdir -p "$(dirname "$0")"; now=$(git log -1 --format='%h of %cs' 2> /dev/null); [ -e "$0" ] &amp;&amp; [ "$(cat "$0")" = "$now" ] || printf %s "$now" > "$0"</argument>
                                 <argument>${project.build.outputDirectory}/org/scoutfs/common/commit</argument>
                             </arguments>
                         </configuration>

@@ -12,6 +12,10 @@
     <name>ScoutFS core</name>
     <description>The file system engine; no run-time dependency</description>
 
+    <properties>
+        <javac.jit-level>4</javac.jit-level>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.tngtech.archunit</groupId>

@@ -178,4 +178,24 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- The test helpers of core; left out with -Dmaven.test.skip, which does not build them. -->
+            <id>core-test-helpers</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>org.scoutfs</groupId>
+                    <artifactId>scoutfs-core</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

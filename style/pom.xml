@@ -13,9 +13,7 @@
     <description>Formats the sources of all modules, not shipped</description>
 
     <properties>
-        <!-- check: fail when a file is not formatted; apply: format it; skip: do nothing. -->
-        <style>check</style>
-        <!-- The part of the repository it is done to: a folder, as core/src/main/java/org/scoutfs/btree. -->
+        <!-- The part of the repository that -Dstyle applies to: a folder, as core/src/main/java/org/scoutfs/btree. -->
         <style.under>.</style.under>
     </properties>
 

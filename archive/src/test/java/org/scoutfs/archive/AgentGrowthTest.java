@@ -3,6 +3,7 @@ package org.scoutfs.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.computed.ComputedVolume;
@@ -10,6 +11,7 @@ import org.scoutfs.computed.Cost;
 import org.scoutfs.computed.Namespace;
 import org.scoutfs.computed.Operation;
 
+@Tag("slow")
 class AgentGrowthTest {
     @Test
     void itsFirstMinuteAmongATrillionFilesCostsAtMostTwiceThatAmongAMillion(@TempDir Path stores) throws Exception {

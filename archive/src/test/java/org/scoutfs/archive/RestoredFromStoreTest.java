@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Seeds;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * volume is lost, and made anew from a store alone: its tree is one that existed, not older than the last update of the
  * catalog, and each file has contents that it had. That volume lives on, and may be lost as well.
  */
+@Tag("slow")
 class RestoredFromStoreTest {
     /** More for a soak: {@code -Dscoutfs.rounds=200}. */
     private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 5);

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.BlockAllocator;
 import org.scoutfs.btree.BtreeItem;
@@ -225,6 +226,7 @@ class ExtentTreeTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailureHalfWayLeavesTheTreeAsItWas() throws FsException {
         long seed = Seeds.next("ExtentTreeTest.aFailureHalfWay");
         Random random = new Random(seed);

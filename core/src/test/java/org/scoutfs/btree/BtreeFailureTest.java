@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.CacheLimits;
 import org.scoutfs.device.Seeds;
@@ -16,6 +17,7 @@ import org.scoutfs.format.BtreeRoot;
 import org.scoutfs.format.Key;
 
 /** An allocator that runs dry, and a cache without memory, at every point of an operation. */
+@Tag("slow")
 class BtreeFailureTest {
     @Test
     void operationThatRunsOutOfBlocksChangesNothing() throws FsException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.BlockAllocator;
 import org.scoutfs.error.Errno;
@@ -15,6 +16,7 @@ import org.scoutfs.format.Key;
 
 class BtreeFreerTest {
     @Test
+    @Tag("slow")
     void everyBlockIsFreedOnceWhateverTheBudget() throws FsException {
         for (int size : new int[] {0, 10, 1000, 60_000}) {
             for (int budget : new int[] {21, 62, 100_000}) {

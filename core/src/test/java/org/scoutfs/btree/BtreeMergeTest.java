@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.BlockAllocator;
 import org.scoutfs.block.TestAllocator;
@@ -60,6 +61,7 @@ class BtreeMergeTest {
 
     /** As a server does it: parent by parent, with splices and rebalancing in between. */
     @Test
+    @Tag("slow")
     void subtreesKeepTheirHeightAndBecomeTheTree() throws FsException {
         long seed = Seeds.next("BtreeMergeTest.subtreesKeepTheirHeightAndBecomeTheTree");
         SplittableRandom random = new SplittableRandom(seed);

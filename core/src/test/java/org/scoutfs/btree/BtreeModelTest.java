@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -42,6 +43,7 @@ class BtreeModelTest {
 
     /** Some 1200 leaves under three levels, so that parents split and join too. */
     @Test
+    @Tag("slow")
     void tallTreeGrowsAndShrinks() throws FsException {
         long seed = Seeds.next("BtreeModelTest.tallTreeGrowsAndShrinks");
         SplittableRandom random = new SplittableRandom(seed);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.Block;
 import org.scoutfs.error.Errno;
@@ -139,6 +140,7 @@ class BtreeShapeTest {
     }
 
     @Test
+    @Tag("slow")
     void parentsAreFoundAndReplaced() throws FsException {
         try (TestTree t = new TestTree(1)) {
             assertThat(t.reader.parentRange(BtreeRoot.EMPTY, Key.ZERO)).isEqualTo(LeafRange.ALL);

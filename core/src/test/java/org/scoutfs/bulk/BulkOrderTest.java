@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.scoutfs.bulk.BulkEntry.Kind;
@@ -45,6 +46,7 @@ import org.scoutfs.vfs.PathFiles;
 import org.scoutfs.vfs.SimpleCredentials;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class BulkOrderTest {
     private static final SimpleCredentials ROOT = SimpleCredentials.root();
     private static final SimpleCredentials USER = SimpleCredentials.user(1000, 1000, Set.of(50), 022);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.UsedBlocks;
 import org.scoutfs.device.BlockDevice;
@@ -29,6 +30,7 @@ import org.scoutfs.vfs.Vfs;
  * Between any two reads of a block, other mounts may commit something, and each block that no super block leads to any
  * more holds something else at once. What comes out is nevertheless what one commit has left.
  */
+@Tag("slow")
 class CatalogOfBusyVolumeTest {
     private static final int PORT = 26315;
 

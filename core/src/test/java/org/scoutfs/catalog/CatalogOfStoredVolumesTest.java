@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Access;
@@ -22,6 +23,7 @@ import org.scoutfs.mount.GoldenVolume;
 import org.scoutfs.mount.ReleaseVolume;
 
 /** What the kernel module and the first release have stored. */
+@Tag("slow")
 class CatalogOfStoredVolumesTest {
     private static final String ARCHIVED = "scoutfs.hide.archive";
 

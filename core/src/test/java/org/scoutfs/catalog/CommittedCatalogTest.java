@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,6 +160,7 @@ class CommittedCatalogTest {
      * A directory over many leaves, from which most entries were removed again, of which few runs can be remembered.
      */
     @Test
+    @Tag("slow")
     void givesLargeDirectoriesInParts() throws Exception {
         long seed = Seeds.next("CommittedCatalogTest.givesLargeDirectoriesInParts");
         Random random = new Random(seed);

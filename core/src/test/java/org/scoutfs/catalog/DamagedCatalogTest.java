@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.UsedBlocks;
 import org.scoutfs.device.BlockDevice;
@@ -21,6 +22,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.mount.Mount;
 
 /** A damaged block is named, unless nothing is needed from it. */
+@Tag("slow")
 class DamagedCatalogTest {
     private static final int PORT = 26317;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.check.VolumeCheck;
@@ -16,6 +17,7 @@ import org.scoutfs.vfs.SimpleCredentials;
 /**
  * The way back from a volume that was lost: what was read from its device while it was in use becomes another volume.
  */
+@Tag("slow")
 class RestoreOfCommittedCatalogTest {
     private static final int PORT = 27_432;
 

@@ -6,10 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.format.Hashes;
 
+@Tag("slow")
 class SortedEntriesTest {
     private final long seed = Seeds.next("SortedEntriesTest");
     private final Random random = new Random(seed);

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ import org.scoutfs.vfs.Vfs;
  * One block of a sound volume is damaged: the check names it, and a mount says so in one sentence or serves what is not
  * damaged, with EIO for the rest. Nothing hangs.
  */
+@Tag("slow")
 class CorruptionTest {
     private static final int PORT = 26130;
     private static final long META_BYTES = 64L << 30;

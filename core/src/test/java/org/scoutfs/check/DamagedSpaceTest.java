@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.scoutfs.repair.UndoFile;
 
 /** A block is damaged that only writers need: files can be read, the mount ends, and says what is damaged. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class DamagedSpaceTest {
     private static final int PORT = 26192;
     private static final byte[] CONTENTS = new byte[10_000];

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.scoutfs.vfs.VolumeDetails.StatfsMore;
  * need more gets ENOSPC at once, everything that is there stays, deleting works and makes room, and the volume is sound
  * all along.
  */
+@Tag("slow")
 class FullMetadataTest {
     private static final int PORT = 26161;
 

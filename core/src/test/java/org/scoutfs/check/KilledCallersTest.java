@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.counter.Counter;
@@ -29,6 +30,7 @@ import org.scoutfs.vfs.Vfs;
  * Nobody leads, and callers of every operation are killed while they wait: each is let go, nothing that was given up
  * happens afterwards, and the mount goes on when there is a leader again.
  */
+@Tag("slow")
 class KilledCallersTest {
     private static final int PORT = 26163;
     private static final long META_BYTES = 64L << 30;

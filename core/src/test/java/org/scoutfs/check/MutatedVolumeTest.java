@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
@@ -35,6 +36,7 @@ import org.scoutfs.vfs.Vfs;
  * Blocks of every kind with fields that nobody writes and checksums that are right, as from a device of somebody else:
  * a check and a mount come to an end, and what they cannot use is an error of theirs, never one of the JVM.
  */
+@Tag("slow")
 class MutatedVolumeTest {
     private static final int PORT = 26140;
     private static final Duration LIMIT = Duration.ofSeconds(60);

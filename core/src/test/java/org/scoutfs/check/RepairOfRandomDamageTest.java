@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.btree.BtreeReader;
@@ -17,6 +18,7 @@ import org.scoutfs.repair.RepairPlan;
 import org.scoutfs.repair.UndoFile;
 
 /** Whatever items are missing, a repair does what its plan says, makes nothing worse, and can be taken back. */
+@Tag("slow")
 class RepairOfRandomDamageTest {
     private static final int PORT = 26190;
     private static final int ROUNDS = 10;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.alloc.Extent;
@@ -44,6 +45,7 @@ import org.scoutfs.repair.RepairPlan;
 import org.scoutfs.repair.UndoFile;
 
 /** What a repair claims to mend is sound afterwards, and undo gives back every byte. */
+@Tag("slow")
 class RepairTest {
     private static final int PORT = 26180;
     private static final byte[] NOTHING = {};

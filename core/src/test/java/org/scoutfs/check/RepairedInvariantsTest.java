@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.MemoryDevice;
@@ -33,6 +34,7 @@ import org.scoutfs.vfs.Vfs;
  * what follows from something else. Methods end with the numbers of the invariants
  * (spec/format/invariants.md#files-and-directories).
  */
+@Tag("slow")
 class RepairedInvariantsTest {
     private static final int PORT = 26197;
     private static final byte[] NOTHING = {};

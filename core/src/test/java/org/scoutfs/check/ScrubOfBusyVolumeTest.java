@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -27,6 +28,7 @@ import org.scoutfs.vfs.Vfs;
  * Each block that no super block leads to any more holds something else at once. Nothing of that looks like damage, and
  * real damage is found nevertheless.
  */
+@Tag("slow")
 class ScrubOfBusyVolumeTest {
     private static final int PORT = 26172;
     private static final int NAMES = 40;

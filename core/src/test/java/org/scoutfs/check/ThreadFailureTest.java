@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.scoutfs.vfs.Vfs;
  * A mount of which any thread runs out of memory ends at once: callers get errors and do not wait, it closes, and what
  * was synced is there at the next mount.
  */
+@Tag("slow")
 class ThreadFailureTest {
     private static final int PORT = 26162;
     private static final long META_BYTES = 64L << 30;

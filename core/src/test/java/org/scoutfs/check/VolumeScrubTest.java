@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
@@ -86,6 +87,7 @@ class VolumeScrubTest {
     }
 
     @Test
+    @Tag("slow")
     void findsDamagedBlocksOfAllOwners() throws Exception {
         UsedBlocks used = UsedBlocks.of(volume.meta(), host);
         List<String> owners = used.all().stream().map(used::owner).toList();

@@ -6,6 +6,7 @@ import static org.scoutfs.computed.Operation.ROOT;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.Vfs;
 
 /** A computed volume is sound, has what the engine makes of the same files, and can be used at any size. */
+@Tag("slow")
 class ComputedVolumeTest {
     private static final byte[] NEW = bytes("new");
     private static final byte[] TAPE = bytes("scoutfs.hide.srch.15.tape");

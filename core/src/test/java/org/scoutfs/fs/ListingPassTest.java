@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.scoutfs.device.Seeds;
@@ -153,6 +154,7 @@ class ListingPassTest {
      * is renamed. The reader does not take all that it is given.
      */
     @Test
+    @Tag("slow")
     void nothingIsMissed() throws FsException {
         Random random = new Random(Seeds.next("ListingPassTest"));
         for (int round = 0; round < 12; round++) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.catalog.CatalogView;
 import org.scoutfs.catalog.CommittedCatalog;
@@ -19,6 +20,7 @@ import org.scoutfs.vfs.Vfs;
  * A catalog is read right after a write that the disk has only in its cache, and then all power fails. What the volume
  * becomes afterwards is followed as if nothing had been.
  */
+@Tag("slow")
 class CatalogAfterPowerCutTest {
     /** More for a soak: {@code -Dscoutfs.rounds=20}. */
     private static final int CUTS = 30 * Integer.getInteger("scoutfs.rounds", 1);

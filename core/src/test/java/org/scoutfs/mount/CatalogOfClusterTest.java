@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.catalog.CatalogView;
 import org.scoutfs.catalog.CommittedCatalog;
@@ -16,6 +17,7 @@ import org.scoutfs.host.Host;
  * Several mounts change a volume, commit at different times, merge, leave and die. A catalog that follows the changes
  * has the same files as one that is read anew, and as the mounts.
  */
+@Tag("slow")
 class CatalogOfClusterTest {
     /** More for a soak: {@code -Dscoutfs.rounds=200}. */
     private static final int ROUNDS = 3 * Integer.getInteger("scoutfs.rounds", 1);

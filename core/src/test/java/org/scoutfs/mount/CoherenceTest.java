@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -40,6 +41,7 @@ class CoherenceTest {
     }
 
     @Test
+    @Tag("slow")
     void nobodySeesAnythingStaleThoughLeadersDie() throws Exception {
         run(3);
     }

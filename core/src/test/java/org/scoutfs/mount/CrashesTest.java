@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.CheckReport;
 import org.scoutfs.device.Seeds;
@@ -24,6 +25,7 @@ import org.scoutfs.vfs.Vfs;
  * its open files; the others go on, what was synced is there, and in the end nothing of the volume is lost or used
  * twice.
  */
+@Tag("slow")
 public class CrashesTest {
     private static final int SLOTS = 3;
     /** More for a soak: {@code -Dscoutfs.rounds=40}. */

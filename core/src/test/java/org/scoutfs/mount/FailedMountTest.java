@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.device.Access;
@@ -99,6 +100,7 @@ class FailedMountTest {
 
     /** One array of the index of so large a cache is larger than the old generation of this heap. */
     @Test
+    @Tag("slow")
     void cachesThatDoNotFitAreRefusedAndLeaveNoThread() throws Exception {
         Needs.that(Runtime.getRuntime().maxMemory() <= 3L << 30, "a heap of at most 3 GiB");
         mkfs(List.of(new MkfsParameters.QuorumSlot(0, InetAddr.ipv4(ADDRESS, 42000))));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
@@ -17,6 +18,7 @@ import org.scoutfs.vfs.Vfs;
  * (spec/cluster/timers.md#values-of-the-protocol, spec/cluster/server-life.md#stopping-a-server,
  * spec/cluster/recovery.md#recovery).
  */
+@Tag("slow")
 class FailoverTest {
     private final long seed = Seeds.next("FailoverTest");
 

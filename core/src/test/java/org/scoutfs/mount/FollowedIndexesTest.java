@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -32,6 +33,7 @@ import org.scoutfs.vfs.Vfs;
  * (spec/engine/totals.md#resolving-totals-while-a-merge-runs). Row 138 of spec/filesystem/edge-cases.md: whoever
  * changes an inode, it has one place in each index.
  */
+@Tag("slow")
 class FollowedIndexesTest {
     private static final int STEPS = 150;
     private static final int SHARED_FILES = 5;

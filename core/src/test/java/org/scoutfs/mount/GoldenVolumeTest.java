@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.host.Host;
 
 /** The volume that the reference made reads back as the reference said, read-only and read-write. */
+@Tag("slow")
 class GoldenVolumeTest {
     /** There is a hole of 5 GB, which takes most of the time: once is enough. */
     private static final long ONCE_BYTES = 1L << 30;

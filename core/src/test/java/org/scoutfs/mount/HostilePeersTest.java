@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.device.Access;
@@ -38,6 +39,7 @@ import org.scoutfs.vfs.Vfs;
  * Everything is done to a connection of the intruder's own, without a rid of this volume.
  */
 @Timeout(120)
+@Tag("slow")
 class HostilePeersTest {
     private static final long FSID = 0x0605040302010999L;
     private static final long META_BYTES = 64L << 30;

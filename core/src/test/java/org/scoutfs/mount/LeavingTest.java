@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.fs.OpenFile;
@@ -92,6 +93,7 @@ class LeavingTest {
 
     /** R106: others ask for locks at any moment of an unmount, and must find what was changed under them. */
     @Test
+    @Tag("slow")
     void nobodySeesTheVolumeWithoutTheLastChangesOfAnUnmount() throws Exception {
         for (int step = 0; step < 25; step++) {
             try (Cluster cluster = new Cluster(seed + step, 1)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.CheckReport;
 import org.scoutfs.device.Seeds;
@@ -16,6 +17,7 @@ import org.scoutfs.vfs.Vfs;
  * Power fails at any write or flush, of whichever device, while programs write files and make them durable in all ways
  * there are. Everything that was promised is there afterwards, and the volume is whole.
  */
+@Tag("slow")
 public class PowerCutTest {
     /** More for a soak: {@code -Dscoutfs.rounds=2000}. */
     private static final int CUTS = Integer.getInteger("scoutfs.rounds", 25);

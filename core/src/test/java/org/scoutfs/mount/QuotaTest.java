@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -341,6 +342,7 @@ class QuotaTest {
     }
 
     @Test
+    @Tag("slow")
     void manyRulesAreListedInPartsAndEnforced133() throws Exception {
         Random random = new Random(seed);
         run(() -> {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -20,6 +21,7 @@ import org.scoutfs.vfs.Vfs;
  * A file that is unlinked on one mount and open on another stays until its last use anywhere ends, and is then deleted
  * by exactly one mount, whoever dies in between (spec/cluster/open-files.md#open-files-and-orphans, races R97 to R104).
  */
+@Tag("slow")
 class SharedDeletionTest {
     private static final int SIZE = 300_000;
 

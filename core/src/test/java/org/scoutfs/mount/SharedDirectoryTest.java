@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.fs.Modes;
@@ -17,6 +18,7 @@ import org.scoutfs.vfs.Vfs;
  * clock: a transfer takes a millisecond, as on storage that is shared by a network, and a caller makes at most a
  * thousand files a second.
  */
+@Tag("slow")
 class SharedDirectoryTest {
     private static final int MOUNTS = 15;
     private static final long TRANSFER_NANOS = 1_000_000;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -20,6 +21,7 @@ import org.scoutfs.vfs.Vfs;
  * and commits come by all the time. Whatever the order, nothing waits for ever (races R79 to R83), what is open stays
  * readable, and in the end each file is gone once (R97 to R99) and the volume is whole.
  */
+@Tag("slow")
 class SharedUseTest {
     private static final int THREADS_PER_MOUNT = 2;
     private static final int STEPS = 100;

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
@@ -21,6 +22,7 @@ import org.scoutfs.vfs.Vfs;
  * nobody is ever fenced, and each is gone two seconds after the last one that it has to wait for began to leave
  * (spec/cluster/farewell.md#farewell and spec/cluster/mounting.md#order-of-unmounting, races R94, R104 to R108).
  */
+@Tag("slow")
 class UnmountOrderTest {
     private static final int SLOTS = 3;
     private static final int ROUNDS = 8;

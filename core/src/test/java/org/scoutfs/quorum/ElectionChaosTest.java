@@ -6,6 +6,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * dawdles, fencing fails, and mounts crash, leave and come back: never two servers that could both write, and a server
  * soon after all that is over.
  */
+@Tag("slow")
 class ElectionChaosTest {
     private static final long SEED = Long.getLong("scoutfs.seed", 42);
 

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.CheckedMetadata;
 import org.scoutfs.device.FaultDisk.Operation;
@@ -20,6 +21,7 @@ import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.VolumeLayout;
 
 /** Power fails at every write and flush in turn; the next server finds a whole volume and goes on. */
+@Tag("slow")
 class CrashTest {
     private interface Work {
         void run(ServerRig rig, TestMount a, TestMount b) throws Exception;

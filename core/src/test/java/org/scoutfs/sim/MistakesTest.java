@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.sim.Mistake.Edit;
 
 /** Whoever watches has to see: each of these mistakes is found, by the simulated cluster or by cutting the power. */
+@Tag("system")
 class MistakesTest {
     private static final int ATTEMPTS = Integer.getInteger("scoutfs.attempts", 10);
 

@@ -155,7 +155,7 @@ public final class Needs {
     }
 
     /** The name of a program that is not in the table stands for its package. */
-    private static String packageOf(String name) {
+    static String packageOf(String name) {
         try (InputStream table = Needs.class.getResourceAsStream("packages.txt")) {
             return new String(table.readAllBytes(), UTF_8)
                     .lines()

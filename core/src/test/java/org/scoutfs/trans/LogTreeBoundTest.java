@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.alloc.TestVolume;
 import org.scoutfs.btree.BtreeItem;
@@ -20,6 +21,7 @@ import org.scoutfs.format.Keys;
  * Holds commit first when the dirty items might not fit: the bound they go by must never be less than what inserting
  * really takes, whatever the tree looks like.
  */
+@Tag("slow")
 class LogTreeBoundTest {
     private static final int TRANSACTIONS = 40;
 

@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.error.FsException;
 
 /** Names run out by themselves, and what another mount changes is seen at once all the same. */
 @Timeout(value = 60, unit = SECONDS)
+@Tag("slow")
 class LeasedNamesTest {
     private static final int NAMES = 16;
 

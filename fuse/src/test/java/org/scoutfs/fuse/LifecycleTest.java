@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -328,6 +329,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledDaemonLeavesNobodyWaiting() throws Exception {
         Needs.fuse();
         Needs.compiler();

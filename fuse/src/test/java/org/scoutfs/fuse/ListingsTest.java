@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -178,6 +179,7 @@ class ListingsTest {
     }
 
     @Test
+    @Tag("slow")
     void randomChangesBesideListingsAreSeenAtOnce() throws Exception {
         System.out.println("replay with -Dscoutfs.seed=" + SEED);
         Random random = new Random(SEED);

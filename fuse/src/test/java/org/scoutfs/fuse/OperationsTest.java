@@ -3,6 +3,7 @@ package org.scoutfs.fuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -115,6 +116,7 @@ class OperationsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void openFiles(CacheMode mode) throws Exception {
         try (Mounted m = new Mounted(options().withCacheMode(mode))) {
             Client c = m.client();
@@ -158,6 +160,7 @@ class OperationsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void largeDirectories(CacheMode mode) throws Exception {
         try (Mounted m = new Mounted(options().withCacheMode(mode))) {
             Client c = m.client();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -29,6 +30,7 @@ import org.scoutfs.error.FsException;
 @EnumSource(
         value = Transport.class,
         names = {"DEVICE", "IO_URING"})
+@Tag("slow")
 class RevocationTest {
     @Parameter
     Transport transport;

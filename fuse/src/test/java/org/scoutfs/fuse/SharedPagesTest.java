@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -23,6 +24,7 @@ import org.scoutfs.vfs.SimpleCredentials;
 @Timeout(value = 30, unit = SECONDS)
 @ParameterizedClass
 @CsvSource({"DEVICE, false", "IO_URING, false", "IO_URING, true"})
+@Tag("slow")
 class SharedPagesTest {
     private static final int O_WRONLY = 1;
     private static final int O_RDWR = 2;

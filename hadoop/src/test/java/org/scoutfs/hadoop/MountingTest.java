@@ -16,6 +16,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.PathIOException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.format.QuotaRule;
@@ -28,6 +29,7 @@ import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
 /** When a volume is mounted and unmounted, and what a configuration may say. */
+@Tag("slow")
 class MountingTest {
     private static final URI OTHER = URI.create("scoutfs://other/");
     private static final org.apache.hadoop.fs.Path FILE = new org.apache.hadoop.fs.Path("/f");

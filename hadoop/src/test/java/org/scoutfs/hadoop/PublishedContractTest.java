@@ -35,11 +35,13 @@ import org.apache.hadoop.fs.contract.AbstractFSContract;
 import org.apache.hadoop.fs.contract.ContractTestUtils;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The tests that Hadoop publishes for file systems. */
+@Tag("slow")
 class PublishedContractTest {
     @Nested
     class Append extends AbstractContractAppendTest {

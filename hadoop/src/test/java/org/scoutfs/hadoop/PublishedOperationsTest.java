@@ -23,11 +23,13 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Older tests that Hadoop publishes: for operations of a {@code FileSystem}, and for those of a {@code FileContext}.
  */
+@Tag("slow")
 class PublishedOperationsTest {
     private static FileContext context() throws IOException {
         return FileContext.getFileContext(TestVolume.ROOT, TestVolume.configuration());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
-import org.opentest4j.TestAbortedException;
+import org.scoutfs.testing.Needs;
 
 /**
  * Of a test that {@link Tested#JIMFS} fails, and has to fail: it does less than the documentation or a disk of a Linux
@@ -42,12 +42,12 @@ import org.opentest4j.TestAbortedException;
             String reason = "jimfs " + known.value();
             if (!known.tried()) {
                 invocation.skip();
-                throw new TestAbortedException(reason);
+                Needs.applicable(false, reason);
             }
             try {
                 invocation.proceed();
             } catch (Exception | AssertionError e) {
-                throw new TestAbortedException(reason, e);
+                Needs.applicable(false, reason + ": " + e);
             }
             fail("passed, but " + reason);
         }

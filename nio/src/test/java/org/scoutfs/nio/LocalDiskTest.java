@@ -32,12 +32,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The promise of the manual: {@code Files} does on a volume what it does on a local disk, and fails with the same
  * exceptions. Everything is done on both.
  */
+@Tag("slow")
 class LocalDiskTest {
     private static final List<String> NAMES = List.of(
             "file", "hard", "empty", "full", "full/below", "link", "dangling", "todir", "none", "none/x", "file/x");

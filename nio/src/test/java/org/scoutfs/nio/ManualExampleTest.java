@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.mount.Mount;
 
 /** The programs of the manual's page on embedding, as a reader would run them. */
+@Tag("slow")
 class ManualExampleTest {
     private static final Pattern PROGRAM = Pattern.compile("^```java\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final String UNTIL_A_SIGNAL = "at work until Ctrl-C";

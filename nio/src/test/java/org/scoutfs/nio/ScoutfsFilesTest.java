@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Attributes;
@@ -234,6 +235,7 @@ class ScoutfsFilesTest {
 
     /** Its names are asked for at once, and what becomes of its files when they are in the change index. */
     @Test
+    @Tag("slow")
     void watchesLargeDirectoriesWithoutListingThem() throws Exception {
         for (int i = 0; i < 1100; i++) {
             Files.createFile(dir.resolve("f" + i));

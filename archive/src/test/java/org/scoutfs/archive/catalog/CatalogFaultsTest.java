@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.error.FsException;
 
 /** Killed agents, damaged objects, agents that should not work at once. */
+@Tag("slow")
 class CatalogFaultsTest {
     private static final long SEED = 20;
 

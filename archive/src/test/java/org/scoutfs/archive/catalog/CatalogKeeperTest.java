@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class CatalogKeeperTest {
 
     @ParameterizedTest
     @ValueSource(longs = {31, 32, 33})
+    @Tag("slow")
     void followsAVolumeThroughFailures(long seed) throws FsException, IOException {
         Random random = new Random(seed);
         ModelVolume volume = new ModelVolume(random);

@@ -8,11 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.error.FsException;
 
 /** Each state is what the volume was, whatever is published, merged and pruned. */
+@Tag("slow")
 class CatalogModelTest {
     private final CatalogFixture clock = new CatalogFixture();
 

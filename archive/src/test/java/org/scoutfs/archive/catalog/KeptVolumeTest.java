@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.catalog.CatalogView;
 import org.scoutfs.catalog.CommittedCatalog;
@@ -22,6 +23,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
 
 /** The catalog of a real volume that changes, as of each moment. */
+@Tag("slow")
 class KeptVolumeTest {
     private static final int PORT = 27917;
     private static final long BYTES = 64L << 30;

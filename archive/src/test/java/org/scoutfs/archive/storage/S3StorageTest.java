@@ -6,10 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.storage.s3.S3Server;
 import org.scoutfs.archive.storage.s3.TestClient;
 
+@Tag("slow")
 class S3StorageTest extends ObjectStorageContract {
     private static final AtomicInteger BUCKETS = new AtomicInteger();
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.device.Seeds;
@@ -18,6 +19,7 @@ import org.scoutfs.testing.Needs;
  * No directory is given up while the kernel has a name of it, however late callers are and however slowly the kernel
  * counts.
  */
+@Tag("slow")
 class NameLeasesTest {
     private static final long MILLI = 1_000_000;
 

@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ import org.scoutfs.testing.Needs;
  * The model is true: the same programs get the same results and send the same requests as on this machine's kernel.
  * {@code -Dkernel.seed=FIRST -Dkernel.seeds=COUNT} runs other seeds.
  */
+@Tag("slow")
 class RealKernelTest {
     private static final long FIRST_SEED = Long.getLong("kernel.seed", 0);
     private static final int SEEDS = Integer.getInteger("kernel.seeds", 4);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.Simulation;
 
 /** Several threads with preemptions in front of the real module: what holds of the model whatever they do. */
+@Tag("slow")
 class SimulatedKernelTest {
     private static final int SEEDS = Integer.getInteger("kernel.seeds", 2);
     private static final int THREADS = 4;

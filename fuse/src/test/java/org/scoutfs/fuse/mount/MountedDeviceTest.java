@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.counter.Counters;
@@ -25,6 +26,7 @@ import org.scoutfs.testing.Needs;
 
 /** A block device that is mounted already, by a daemon that lives or is dead. */
 @Timeout(value = 60, unit = SECONDS)
+@Tag("slow")
 class MountedDeviceTest {
     private Path base = Path.of("");
     private Path second = Path.of("");

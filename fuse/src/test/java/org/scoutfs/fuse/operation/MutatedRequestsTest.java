@@ -12,6 +12,7 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.counter.Counters;
@@ -38,6 +39,7 @@ import org.scoutfs.vfs.Vfs;
  * unexpected. A few fields come out of earlier answers, so that they lead somewhere.
  */
 @Timeout(120)
+@Tag("slow")
 class MutatedRequestsTest {
     private static final Logger LOG = Logger.getLogger(Dispatcher.class.getName());
     private static final int PORT = 26165;

@@ -9,6 +9,7 @@ import static org.scoutfs.fuse.linux.SystemCalls.O_WRONLY;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ import org.scoutfs.sim.Outcome;
 import org.scoutfs.sim.Scenario;
 
 /** What the simulation has found in the FUSE module. The oracle judges each call of these scripts. */
+@Tag("slow")
 class FindingsTest {
     private static final long MILLISECOND = 1_000_000;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.Method;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,6 +15,7 @@ import org.scoutfs.sim.MistakenEngine;
 import org.scoutfs.sim.Scenario;
 
 /** Each of these mistakes is planted in the FUSE module, and found by one of the seeds 1 to 100. */
+@Tag("system")
 class KernelMistakesTest {
     private static final int SEEDS = 100;
     private static final String REVOKE = "cache/KernelCache.revoke";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ class KernelSimulatorTest {
 
     /** Each system call, request, reply and notification comes at the same time again. */
     @Test
+    @Tag("slow")
     void theSameSeedDoesTheSame() throws Exception {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.fuse.FuseOptions;
@@ -22,6 +23,7 @@ import org.scoutfs.testing.Needs;
 
 /** Readers over io_uring give way to their callers, and to nobody else for long. */
 @Timeout(value = 60, unit = SECONDS)
+@Tag("slow")
 class CourtesyTest {
     private static final int BATCH = 3;
     private static final int IDLE = 5;

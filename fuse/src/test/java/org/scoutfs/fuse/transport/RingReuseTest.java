@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.fuse.Client;
@@ -21,6 +22,7 @@ import org.scoutfs.fuse.Transport;
  * may be in the same entry before the first reader has turned round. It must not end that one too: revocations would
  * not wait for it, and its own wait for a lock would end with ESTALE.
  */
+@Tag("slow")
 class RingReuseTest {
     private static final int CALLERS = 16;
     private static final int LOOKUPS = 10_000;

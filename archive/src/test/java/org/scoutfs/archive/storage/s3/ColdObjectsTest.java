@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Objects in classes from which they have to be brought back. */
+@Tag("slow")
 class ColdObjectsTest extends S3Fixture {
     private static final byte[] CONTENTS = random(1000, 1);
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** What does not pass is said at once, in words that tell what to do. */
+@Tag("slow")
 class S3ErrorsTest extends S3Fixture {
     @TempDir
     private Path dir;

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Who has a lock, when holders die or are cut off. Time passes as the test says. */
+@Tag("slow")
 class S3LocksTest extends S3Fixture {
     private boolean conditions = true;
     private boolean quotes;

@@ -48,6 +48,8 @@ import picocli.CommandLine.Spec;
 /** {@code scoutfs archive restore}. */
 @Command(
         name = "restore",
+        exitCodeList = {"1:The command failed.", "3:With --path: names that differ were kept, and all else is restored."
+        },
         description = {
             "Make a lost volume anew from the store, or bring one file or directory back as it was.",
             "All files are there when the command ends, with their names and attributes. Their contents come from the"
@@ -80,9 +82,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description =
-                    "Bring back only this file or directory, named from the root of the volume, and leave the volume"
-                            + " as it is.")
+            description = "Bring back only this file or directory, named from the root of the volume. What is in the"
+                    + " way and differs is kept and named.")
     private @Nullable String path;
 
     @Option(names = "--into", paramLabel = "DIR", description = "With --path, make the copy in this directory.")
@@ -113,8 +114,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Option(
             names = {"-f", "--force"},
-            description = "Overwrite devices that are not empty.")
+            description = "Overwrite devices that are not empty. With --path, replace files that differ, each once its"
+                    + " old contents have been read whole, and reset the attributes of directories.")
     private boolean force;
+
+    @Option(names = "--json", description = "With --path, print JSON lines: one for each kept name, then the sums.")
+    private boolean json;
 
     @Option(
             names = {"-A", "--allow-small-size"},
@@ -131,6 +136,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (one == devices.size() > 0 || one != (into != null) || !one && devices.size() != 2) {
             throw new ParameterException(
                     spec.commandLine(), "name two devices for a whole volume, or --path and --into for a part of it");
+        }
+        if (json && !one) {
+            throw new ParameterException(spec.commandLine(), "--json needs --path");
         }
         LogSetup.onlyProblems();
         try (Host host = Host.system()) {
@@ -157,10 +165,19 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                             "name a path from the root of the volume; 'scoutfs archive log' shows when it was there"));
         }
         CatalogEntries.Entry last = found.getLast();
+        List<String> words = new ArrayList<>();
+        if (force) {
+            words.add("--force");
+        }
+        if (json) {
+            words.add("--json");
+        }
+        words.addAll(List.of("--", to));
         return line(
                         new EarlierFilesCommand(new StateFiles(state, opened), last.name(), last.ino()),
                         spec.commandLine().getOut())
-                .execute(to);
+                .setExpandAtFiles(false)
+                .execute(words.toArray(String[]::new));
     }
 
     private void restoreVolume(Host host, List<ArchiveStore> opened, Catalog catalog, CatalogState state)

@@ -41,7 +41,7 @@ final class StateFiles implements EarlierFiles {
         InodeItem item = inode.item();
         ArchiveRecord record = versions.latest(ino, inode);
         boolean regular = (item.mode() & 0170000) == 0100000;
-        long size = regular ? (record == null ? 0 : record.size()) : item.size();
+        long size = regular && record != null ? record.size() : item.size();
         Timespec mtime = !regular || record == null || record.object().version() == item.dataVersion()
                 ? item.mtime()
                 : record.mtime();
@@ -72,12 +72,27 @@ final class StateFiles implements EarlierFiles {
     }
 
     @Override
+    public boolean isOutdated(long ino) throws FsException, IOException {
+        CatalogInode inode = state.inode(ino);
+        if (inode == null) {
+            return false;
+        }
+        ArchiveRecord record = versions.latest(ino, inode);
+        return record != null && record.object().version() != inode.item().dataVersion();
+    }
+
+    @Override
     public Bytes open(long ino) throws FsException, IOException {
         CatalogInode inode = state.inode(ino);
-        IOException why = new DamagedObjectException("no store has its contents");
+        ArchiveRecord latest = inode == null ? null : versions.latest(ino, inode);
+        IOException why = new DamagedObjectException("it was not archived yet in that state; try a later one");
+        if (inode == null || latest == null) {
+            throw why;
+        }
         for (ArchiveStore store : stores) {
-            ArchiveRecord record = inode == null ? null : new StoredVersions(List.of(store)).latest(ino, inode);
-            if (record != null) {
+            ArchiveRecord record = new StoredVersions(List.of(store)).latest(ino, inode);
+            // a store that lags has other contents than the size and time say
+            if (record != null && record.object().version() == latest.object().version()) {
                 try {
                     return new Contents(store.open(record.place()));
                 } catch (IOException e) {

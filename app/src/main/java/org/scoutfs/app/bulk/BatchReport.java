@@ -31,6 +31,7 @@ final class BatchReport implements Row {
     private long same;
     private long directories;
     private long bytes;
+    private long failedBatches;
 
     /** What was told: each batch tries a directory again, and a large file has many pieces. */
     private final LinkedHashSet<String> known = new LinkedHashSet<>();
@@ -60,8 +61,20 @@ final class BatchReport implements Row {
         }
         report.done(done);
         if (failed) {
+            failedBatches++;
             tell(entries, outcomes);
         }
+    }
+
+    /** How many batches had an entry that failed. */
+    synchronized long failedBatches() {
+        return failedBatches;
+    }
+
+    /** Counts a name that was made, or found unchanged, without a batch. */
+    synchronized void add(FileStat stat, boolean unchanged) {
+        count(stat, unchanged);
+        report.done(1);
     }
 
     private void count(FileStat stat, boolean unchanged) {

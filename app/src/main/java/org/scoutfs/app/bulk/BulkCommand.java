@@ -122,6 +122,11 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
             err.println("scoutfs: " + spec.name() + " failed for " + Counted.of(failures, "name"));
             return Failures.FAILED;
         }
+        return exitCode();
+    }
+
+    /** When nothing has failed. */
+    int exitCode() {
         return 0;
     }
 

@@ -22,7 +22,8 @@ import org.scoutfs.libc.Platform;
 
 /**
  * System calls on names in open directories, with this process's own rights. Names are bytes, and a symbolic link
- * stands for itself. For one thread, since the memory for arguments is shared; failures carry no text.
+ * stands for itself. Attributes are changed by descriptor only: another user may swap what a name leads to. For one
+ * thread, since the memory for arguments is shared; failures carry no text.
  */
 final class Calls implements AutoCloseable {
     static final int HERE = -100;
@@ -31,6 +32,8 @@ final class Calls implements AutoCloseable {
 
     private static final int AT_EMPTY_PATH = 0x1000;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
+    private static final int AT_SYMLINK_FOLLOW = 0x400;
+    private static final int RENAME_NOREPLACE = 1;
     private static final int STATX_BASIC_STATS = 0x7ff;
     private static final int STATX_BYTES = 256;
     private static final int SEEK_DATA = 3;
@@ -58,7 +61,11 @@ final class Calls implements AutoCloseable {
     private static final CFunction LISTXATTR = CFunction.ofLong("listxattr");
     private static final CFunction FLISTXATTR = CFunction.ofLong("flistxattr");
     private static final CFunction GETXATTR = CFunction.ofLong("getxattr");
-    private static final CFunction SETXATTR = CFunction.ofInt("lsetxattr");
+    private static final CFunction SETXATTR = CFunction.ofInt("setxattr");
+    private static final CFunction REMOVEXATTR = CFunction.ofInt("removexattr");
+    private static final CFunction RENAMEAT = CFunction.ofInt("renameat");
+    private static final CFunction RENAMEAT2 = CFunction.ofInt("renameat2");
+    private static final CFunction FSYNC = CFunction.ofInt("fsync");
 
     /** Attributes, and what only this machine needs to know. */
     record Found(FileStat stat, long device) {
@@ -103,6 +110,44 @@ final class Calls implements AutoCloseable {
 
     int openDirectory(int dir, byte[] path) throws FsException {
         return open(dir, path, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY, 0);
+    }
+
+    /** A descriptor of anything, also of a symbolic link, for its attributes. The caller closes it. */
+    int pin(int dir, byte[] path) throws FsException {
+        return open(dir, path, OpenFlags.O_PATH, 0);
+    }
+
+    /** As the other, of an open file. */
+    int pin(int fd) throws FsException {
+        return (int) checked(OPENAT.call(HERE, pathOf(fd), OpenFlags.O_PATH | OpenFlags.O_CLOEXEC, 0));
+    }
+
+    /** As {@link #pin(int, byte[])}, of a path with slashes. No symbolic link on the way is followed. */
+    int pinBelow(int top, byte[] path) throws FsException {
+        int fd = pin(top, new byte[] {'.'});
+        for (String step : ByteText.decode(path).split("/", -1)) {
+            int dir = fd;
+            try {
+                fd = pin(dir, ByteText.encode(step));
+            } finally {
+                close(dir);
+            }
+        }
+        return fd;
+    }
+
+    /** For calls that take no descriptor with O_PATH. It leads to the inode itself, also if that is a symbolic link. */
+    private long pathOf(int fd) throws FsException {
+        return text(other, ByteText.encode("/proc/self/fd/" + fd));
+    }
+
+    /** Some file systems report only now that a write has failed. */
+    static void closeWritten(int fd) throws FsException {
+        checked(CLOSE.call(fd));
+    }
+
+    static void sync(int fd) throws FsException {
+        checked(FSYNC.call(fd));
     }
 
     /** @param fd negative if there is nothing to close */
@@ -232,8 +277,25 @@ final class Calls implements AutoCloseable {
         checked(SYSCALL.call(Platform.SYS_MKNODAT, dir, text(name, path), mode, device, 0, 0));
     }
 
-    void link(int fromDir, byte[] from, int dir, byte[] path) throws FsException {
-        checked(LINKAT.call(fromDir, text(other, from), dir, text(name, path), 0, 0, 0));
+    /** Another name for an open file. */
+    void link(int fd, int dir, byte[] path) throws FsException {
+        checked(LINKAT.call(HERE, pathOf(fd), dir, text(name, path), AT_SYMLINK_FOLLOW, 0, 0));
+    }
+
+    void rename(int dir, byte[] from, byte[] to) throws FsException {
+        checked(RENAMEAT.call(dir, text(other, from), dir, text(name, to)));
+    }
+
+    /** EEXIST if the new name is taken. Not for directories. */
+    void renameNoReplace(int dir, byte[] from, byte[] to) throws FsException {
+        long result = RENAMEAT2.call(dir, text(other, from), dir, text(name, to), RENAME_NOREPLACE, 0, 0);
+        if (result == -Errno.EINVAL.number()) {
+            // the file system lacks the flag, as NFS does
+            checked(LINKAT.call(dir, other.address(), dir, name.address(), 0, 0, 0));
+            unlink(dir, from);
+        } else {
+            checked(result);
+        }
     }
 
     void unlink(int dir, byte[] path) throws FsException {
@@ -241,28 +303,34 @@ final class Calls implements AutoCloseable {
     }
 
     /** @param uid -1 leaves it, as {@code gid} */
-    void chown(int dir, byte[] path, int uid, int gid) throws FsException {
-        checked(FCHOWNAT.call(dir, text(name, path), uid, gid, AT_SYMLINK_NOFOLLOW, 0, 0));
+    void chown(int fd, int uid, int gid) throws FsException {
+        checked(FCHOWNAT.call(fd, text(name, new byte[0]), uid, gid, AT_EMPTY_PATH, 0, 0));
     }
 
-    /** Not of a symbolic link, which it would follow. */
-    void chmod(int dir, byte[] path, int mode) throws FsException {
-        checked(FCHMODAT.call(dir, text(name, path), mode, 0));
+    /** Not of a symbolic link. */
+    void chmod(int fd, int mode) throws FsException {
+        checked(FCHMODAT.call(HERE, pathOf(fd), mode, 0));
     }
 
-    void setTimes(int dir, byte[] path, Timespec atime, Timespec mtime) throws FsException {
+    void setTimes(int fd, Timespec atime, Timespec mtime) throws FsException {
         Le.put64(value, 0, atime.seconds());
         Le.put64(value, 8, atime.nanos());
         Le.put64(value, 16, mtime.seconds());
         Le.put64(value, 24, mtime.nanos());
-        checked(UTIMENSAT.call(dir, text(name, path), value.address(), AT_SYMLINK_NOFOLLOW));
+        checked(UTIMENSAT.call(HERE, pathOf(fd), value.address(), 0));
     }
 
-    void setXattr(int dir, byte[] path, Xattr xattr) throws FsException {
-        // the call takes no directory
-        long at = text(other, ByteText.encode("/proc/self/fd/" + dir + "/" + ByteText.decode(path)));
+    void setXattr(int fd, Xattr xattr) throws FsException {
         MemorySegment.copy(xattr.value(), 0, value, JAVA_BYTE, 0, xattr.value().length);
-        checked(SETXATTR.call(at, text(name, xattr.name()), value.address(), xattr.value().length, 0, 0, 0));
+        checked(SETXATTR.call(pathOf(fd), text(name, xattr.name()), value.address(), xattr.value().length, 0, 0, 0));
+    }
+
+    boolean hasXattr(int fd, byte[] attribute) throws FsException {
+        return GETXATTR.call(pathOf(fd), text(name, attribute), 0, 0) > 0;
+    }
+
+    void removeXattr(int fd, byte[] attribute) throws FsException {
+        checked(REMOVEXATTR.call(pathOf(fd), text(name, attribute)));
     }
 
     /** Extended attributes that are kept, of an open file, also one with O_PATH; none where there cannot be any. */
@@ -271,7 +339,7 @@ final class Calls implements AutoCloseable {
             // most files, at less cost than by a path
             return List.of();
         }
-        long file = text(other, ByteText.encode("/proc/self/fd/" + fd));
+        long file = pathOf(fd);
         long listed = LISTXATTR.call(file, names.address(), names.byteSize());
         if (listed == -Errno.EOPNOTSUPP.number()) {
             return List.of();

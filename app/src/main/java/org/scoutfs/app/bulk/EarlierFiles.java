@@ -35,6 +35,11 @@ public interface EarlierFiles {
 
     void names(long directory, Names names) throws FsException, IOException;
 
+    /** Whether only contents from before that moment can be had; {@link #inode} has their size and time. */
+    default boolean isOutdated(long ino) throws FsException, IOException {
+        return false;
+    }
+
     /** @throws IOException if the contents cannot be had */
     Bytes open(long ino) throws FsException, IOException;
 }

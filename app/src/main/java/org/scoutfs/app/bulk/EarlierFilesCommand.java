@@ -1,24 +1,26 @@
 package org.scoutfs.app.bulk;
 
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.util.List;
-import org.scoutfs.bulk.Outcome;
+import java.util.Locale;
+import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.common.output.ByteText;
-import org.scoutfs.error.Errno;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.NamedValues;
+import org.scoutfs.common.output.Row;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
  * Copies a file or directory of an earlier moment into a directory of today: a part of {@code scoutfs archive restore}.
- * A file whose contents cannot be had is reported, and the rest goes on.
+ * What is in the way and differs is kept and named, unless it is to be replaced. A file whose contents cannot be had is
+ * reported, and the rest goes on.
  */
 @Command(name = "restore")
 public final class EarlierFilesCommand extends BulkCommand {
-    /** Tells their inodes from those of file systems. */
-    private static final long DEVICE = -1;
+    /** Exit code: nothing has failed, but names that differ were kept. */
+    public static final int KEPT = 3;
 
     private final EarlierFiles files;
     private final byte[] name;
@@ -26,6 +28,11 @@ public final class EarlierFilesCommand extends BulkCommand {
 
     @Parameters(paramLabel = "DIR")
     private String into = "";
+
+    @Option(names = "--force")
+    private boolean force;
+
+    private long kept;
 
     /**
      * @param name of the copy
@@ -38,51 +45,42 @@ public final class EarlierFilesCommand extends BulkCommand {
     }
 
     @Override
-    void run() throws FsException, IOException {
+    void run() throws FsException {
         String path = into + "/" + ByteText.decode(name);
-        try (Target target = Target.open(into, false, this)) {
-            copy(target, name, ino, path);
-            decoration(target.finish().text("restored ", path, ""));
+        BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
+        try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note)) {
+            tree.restore(name, ino);
         }
+        row(new Row() {
+            @Override
+            public String text() {
+                return made.text("restored ", path, "");
+            }
+
+            @Override
+            public void fields(FieldSink to) {
+                made.fields(to);
+                to.unsigned("kept", kept);
+            }
+        });
     }
 
-    /** @param path for messages */
-    private void copy(Target target, byte[] as, long number, String path) {
-        try {
-            EarlierFiles.Inode inode = files.inode(number);
-            if (inode == null) {
-                failed(path, Errno.ENOENT, "the catalog does not know it");
-                return;
-            }
-            Item bare = Item.bare(as, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
-            if (inode.stat().isDirectory()) {
-                directory(target, bare, number, path);
-            } else if (inode.target() != null) {
-                target.put(bare.withData(MemorySegment.ofArray(inode.target())));
-            } else if (!inode.stat().isRegular() || inode.stat().size() == 0) {
-                target.put(bare);
-            } else if (target.compare(List.of(bare))[0] == Outcome.SAME) {
-                // nothing is asked of the store
-                target.kept(bare);
-            } else {
-                try (EarlierFiles.Bytes contents = files.open(number)) {
-                    target.put(bare.withContents(contents));
-                }
-            }
-        } catch (FsException | IOException e) {
-            failed(path, e instanceof FsException known ? known.errno() : Errno.EIO, Reason.of(e));
-        }
+    private void note(RestoredTree.Note note, String path) {
+        kept += note.isKept() ? 1 : 0;
+        String line = (note.isKept() ? "kept '" : "restored '") + path + "': " + note.text() + "\n";
+        row(NamedValues.shownAs(line)
+                .text("path", path)
+                .text("result", note.isKept() ? "kept" : "restored")
+                .text("reason", note.name().toLowerCase(Locale.ROOT)));
     }
 
-    private void directory(Target target, Item item, long number, String path) throws FsException, IOException {
-        target.enter(item.name());
-        try {
-            files.names(number, (child, childNumber) -> {
-                copy(target, child, childNumber, path + "/" + ByteText.decode(child));
-                return !isStopped();
-            });
-        } finally {
-            target.leave(isStopped() ? null : item);
+    @Override
+    int exitCode() {
+        if (kept == 0) {
+            return 0;
         }
+        tell("kept " + Counted.of(kept, "name that differs", "names that differ")
+                + "; restore into another directory, or replace files with --force");
+        return KEPT;
     }
 }

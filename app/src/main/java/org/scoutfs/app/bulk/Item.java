@@ -27,6 +27,10 @@ record Item(
         return new Item(name, stat, device, List.of(), NOTHING, null);
     }
 
+    Item withName(byte[] other) {
+        return new Item(other, stat, device, xattrs, data, contents);
+    }
+
     Item withXattrs(List<Xattr> others) {
         return new Item(name, stat, device, others, data, contents);
     }

@@ -1,8 +1,11 @@
 package org.scoutfs.app.bulk;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import org.scoutfs.app.mount.FuseAccess;
-import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.error.Errno;
@@ -10,11 +13,13 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 
 /**
- * Gives copies outside of a volume the attributes of what they are copies of, as far as this process may: as the daemon
- * does it in a volume.
+ * Gives open files, by system calls, the attributes of what they are copies of, as far as this process may: as the
+ * daemon does it in a volume.
  */
 final class LocalAttributes {
     private static final int NO_CHANGE = -1;
+    private static final byte[] ACCESS_ACL = "system.posix_acl_access".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] DEFAULT_ACL = "system.posix_acl_default".getBytes(StandardCharsets.US_ASCII);
 
     private final Calls calls;
     private final boolean root = FuseAccess.isRoot();
@@ -24,27 +29,64 @@ final class LocalAttributes {
     }
 
     /** The time of the last change comes last: what has it is complete. EEXIST if it is something else. */
-    void apply(int dir, BulkEntry entry) throws FsException {
-        FileStat wanted = entry.stat();
-        FileStat there = calls.stat(dir, entry.name()).stat();
+    void apply(int fd, FileStat wanted, List<Xattr> xattrs) throws FsException {
+        FileStat there = calls.stat(fd).stat();
         if (there.type() != wanted.type()) {
             throw new FsException(Errno.EEXIST);
         }
-        setXattrs(dir, entry, true);
-        int mode = own(dir, entry.name(), there, wanted);
+        setXattrs(fd, xattrs, true);
+        int mode = own(fd, there, wanted);
         if (!wanted.isSymlink()) {
-            calls.chmod(dir, entry.name(), mode);
+            calls.chmod(fd, mode);
         }
-        setXattrs(dir, entry, false);
-        calls.setTimes(dir, entry.name(), wanted.atime(), wanted.mtime());
+        setXattrs(fd, xattrs, false);
+        calls.setTimes(fd, wanted.atime(), wanted.mtime());
+    }
+
+    /** Whether new entries of a directory get an ACL from it. */
+    boolean handsOnAcl(int dir) throws FsException {
+        return calls.hasXattr(dir, DEFAULT_ACL);
+    }
+
+    /** Removes the ACLs that are not among these attributes. */
+    void removeOtherAcls(int fd, List<Xattr> xattrs) throws FsException {
+        for (byte[] acl : List.of(ACCESS_ACL, DEFAULT_ACL)) {
+            if (xattrs.stream().noneMatch(xattr -> Arrays.equals(xattr.name(), acl)) && calls.hasXattr(fd, acl)) {
+                calls.removeXattr(fd, acl);
+            }
+        }
+    }
+
+    /** Whether owner and permissions are those that a copy made by this process would have. */
+    boolean match(FileStat there, FileStat wanted) {
+        int compared = root ? Modes.PERMISSIONS : Modes.PERMISSIONS & ~(Modes.S_ISUID | Modes.S_ISGID);
+        return (!root || there.uid() == wanted.uid() && there.gid() == wanted.gid())
+                && (wanted.isSymlink() || ((there.mode() ^ wanted.mode()) & compared) == 0);
+    }
+
+    /**
+     * Whether an open file is a copy by its type, size and time of change.
+     *
+     * @param target of a symbolic link
+     */
+    boolean isCopy(int fd, FileStat there, FileStat wanted, MemorySegment target) throws FsException {
+        if (there.type() != wanted.type() || !there.mtime().equals(wanted.mtime())) {
+            return false;
+        }
+        if (wanted.isRegular()) {
+            return there.size() == wanted.size();
+        }
+        return wanted.isSymlink()
+                ? Arrays.equals(calls.readlink(fd, new byte[0]), target.toArray(ValueLayout.JAVA_BYTE))
+                : there.rdev() == wanted.rdev();
     }
 
     /** @param users those that their owner may set as long as he may write, or all others */
-    private void setXattrs(int dir, BulkEntry entry, boolean users) throws FsException {
-        for (Xattr xattr : entry.xattrs()) {
+    private void setXattrs(int fd, List<Xattr> xattrs, boolean users) throws FsException {
+        for (Xattr xattr : xattrs) {
             if (new String(xattr.name(), StandardCharsets.ISO_8859_1).startsWith("user.") == users) {
                 try {
-                    calls.setXattr(dir, entry.name(), xattr);
+                    calls.setXattr(fd, xattr);
                 } catch (FsException e) {
                     // not every file system has them all
                     if (e.errno() != Errno.EOPNOTSUPP) {
@@ -56,21 +98,21 @@ final class LocalAttributes {
     }
 
     /** Puts owner and permissions right where they differ. */
-    void align(int dir, byte[] name, FileStat there, FileStat wanted) throws FsException {
-        int mode = own(dir, name, there, wanted);
+    void align(int fd, FileStat there, FileStat wanted) throws FsException {
+        int mode = own(fd, there, wanted);
         if (!wanted.isSymlink() && mode != (there.mode() & Modes.PERMISSIONS)) {
-            calls.chmod(dir, name, mode);
+            calls.chmod(fd, mode);
         }
     }
 
     /** @return the permissions that it may have: who keeps it does not lend his rights to it */
-    private int own(int dir, byte[] name, FileStat there, FileStat wanted) throws FsException {
+    private int own(int fd, FileStat there, FileStat wanted) throws FsException {
         int mode = wanted.mode() & Modes.PERMISSIONS;
         int uid = root && there.uid() != wanted.uid() ? wanted.uid() : NO_CHANGE;
         boolean group = there.gid() != wanted.gid();
         if (uid != NO_CHANGE || group) {
             try {
-                calls.chown(dir, name, uid, group ? wanted.gid() : NO_CHANGE);
+                calls.chown(fd, uid, group ? wanted.gid() : NO_CHANGE);
                 group = false;
             } catch (FsException e) {
                 if (root || e.errno() != Errno.EPERM) {

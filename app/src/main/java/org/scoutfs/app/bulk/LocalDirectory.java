@@ -4,8 +4,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkEntry.Kind;
@@ -22,14 +22,20 @@ import org.scoutfs.libc.PageMemory;
 /**
  * An open directory of any other file system of this machine, where batches are run by system calls with the rights of
  * this process: with the same outcomes as in a volume ({@link org.scoutfs.bulk}). Those that write come in their order.
+ *
+ * <p>Other users may change the directories meanwhile. So a name is opened once, without following a link, and all that
+ * follows goes by its descriptor.
  */
 final class LocalDirectory implements BatchRunner {
-    private static final int NEW = OpenFlags.O_CREAT | OpenFlags.O_EXCL;
+    private static final int NEW = OpenFlags.O_WRONLY | OpenFlags.O_CREAT | OpenFlags.O_EXCL;
     private static final int PRIVATE_FILE = 0600;
     private static final int PRIVATE_DIRECTORY = 0700;
 
     /** In place of a descriptor. A directory that could not be entered: everything in it is left out. */
     private static final int NONE = -1;
+
+    /** A few are in flight. The others are files whose source has failed. */
+    private static final int MAX_UNFINISHED = 256;
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment found = PageMemory.allocate(arena, BatchSender.BATCH_BYTES);
@@ -37,8 +43,11 @@ final class LocalDirectory implements BatchRunner {
     private final LocalAttributes attributes = new LocalAttributes(calls);
     private final int top;
 
-    /** Whether the large file whose pieces come now could not be made. */
-    private boolean refused;
+    /** Large files from their first piece until they get their attributes, by path; the oldest first. */
+    private final LinkedHashMap<String, Integer> unfinished = new LinkedHashMap<>();
+
+    /** Names of the directories that the running batch is in. */
+    private final Deque<String> names = new ArrayDeque<>();
 
     LocalDirectory(String path) throws FsException {
         this.top = calls.openDirectory(Calls.HERE, ByteText.encode(path + "/"));
@@ -55,6 +64,7 @@ final class LocalDirectory implements BatchRunner {
                 Le.put32(out, i, outcome);
             }
         } finally {
+            names.clear();
             way.removeLast();
             way.forEach(Calls::close);
         }
@@ -63,6 +73,7 @@ final class LocalDirectory implements BatchRunner {
     private int run(BulkOrder order, Deque<Integer> way, BulkEntry entry) {
         if (entry.kind() == Kind.LEAVE) {
             Calls.close(way.pop());
+            names.removeLast();
             return Outcome.DONE;
         }
         int dir = way.element();
@@ -82,6 +93,7 @@ final class LocalDirectory implements BatchRunner {
         } finally {
             if (entry.kind() == Kind.ENTER) {
                 way.push(entered);
+                names.addLast(ByteText.decode(entry.name()));
             }
         }
     }
@@ -110,20 +122,13 @@ final class LocalDirectory implements BatchRunner {
             }
             case REMOVE -> calls.unlink(dir, entry.name());
             case DATA -> {
-                // the first piece makes the file, and nothing is written into what somebody else has made
-                boolean first = entry.data().byteSize() == 0;
-                if (refused && !first) {
-                    return Outcome.LEFT_OUT;
-                }
-                refused = first;
-                write(dir, entry, first ? NEW : 0, entry.stat().size());
-                refused = false;
+                return writePiece(dir, entry);
             }
             case SET -> {
                 if (entry.stat().isRegular()) {
-                    write(dir, entry, 0, 0);
+                    return finishLarge(entry);
                 }
-                attributes.apply(dir, entry);
+                apply(calls.pin(dir, entry.name()), entry);
             }
             default -> {
                 return make(dir, entry);
@@ -132,14 +137,104 @@ final class LocalDirectory implements BatchRunner {
         return Outcome.DONE;
     }
 
-    /** A file is closed before it gets its times: some servers change them at that moment. */
-    private void write(int dir, BulkEntry entry, int flags, long offset) throws FsException {
-        int fd = calls.open(dir, entry.name(), OpenFlags.O_WRONLY | flags, PRIVATE_FILE);
+    private String path(BulkEntry entry) {
+        return String.join("/", names) + "/" + ByteText.decode(entry.name());
+    }
+
+    /** The first piece is empty and makes the file. After a piece that fails the rest is left out. */
+    private int writePiece(int dir, BulkEntry entry) throws FsException {
+        String path = path(entry);
+        if (entry.data().byteSize() == 0) {
+            abandon(path);
+            unfinished.put(path, calls.open(dir, entry.name(), NEW, PRIVATE_FILE));
+            if (unfinished.size() > MAX_UNFINISHED) {
+                abandon(unfinished.firstEntry().getKey());
+            }
+            return Outcome.DONE;
+        }
+        Integer fd = unfinished.get(path);
+        if (fd == null) {
+            return Outcome.LEFT_OUT;
+        }
         try {
-            Calls.write(fd, offset, entry.data());
-            if (entry.kind() == Kind.SET) {
-                // there may be a hole at the end
-                Calls.truncate(fd, entry.stat().size());
+            Calls.write(fd, entry.stat().size(), entry.data());
+            return Outcome.DONE;
+        } catch (FsException e) {
+            abandon(path);
+            throw e;
+        }
+    }
+
+    private void abandon(String path) {
+        Integer fd = unfinished.remove(path);
+        Calls.close(fd == null ? NONE : fd);
+    }
+
+    private int finishLarge(BulkEntry entry) throws FsException {
+        Integer fd = unfinished.remove(path(entry));
+        if (fd == null) {
+            return Outcome.LEFT_OUT;
+        }
+        finish(fd, entry);
+        return Outcome.DONE;
+    }
+
+    /** A file is closed before it gets its times: some servers change them at that moment. */
+    private void finish(int fd, BulkEntry entry) throws FsException {
+        int pinned = NONE;
+        try {
+            try {
+                pinned = calls.pin(fd);
+                Calls.write(fd, 0, entry.data());
+                if (entry.kind() == Kind.SET) {
+                    // there may be a hole at the end
+                    Calls.truncate(fd, entry.stat().size());
+                }
+            } finally {
+                Calls.closeWritten(fd);
+            }
+            attributes.apply(pinned, entry.stat(), entry.xattrs());
+        } finally {
+            Calls.close(pinned);
+        }
+    }
+
+    /** @param fd is closed */
+    private void apply(int fd, BulkEntry entry) throws FsException {
+        try {
+            attributes.apply(fd, entry.stat(), entry.xattrs());
+        } finally {
+            Calls.close(fd);
+        }
+    }
+
+    /**
+     * Gives a file another name in its directory, in one step.
+     *
+     * @param directory its path from the top
+     * @param durable whether its contents are synced first
+     */
+    synchronized void rename(byte[] directory, byte[] from, byte[] to, boolean durable) throws FsException {
+        int dir = calls.pinBelow(top, directory);
+        try {
+            if (durable) {
+                sync(dir, from);
+            }
+            calls.rename(dir, from, to);
+        } finally {
+            Calls.close(dir);
+        }
+    }
+
+    private void sync(int dir, byte[] name) throws FsException {
+        int fd = NONE;
+        try {
+            fd = calls.open(dir, name, OpenFlags.O_RDONLY, 0);
+            Calls.sync(fd);
+        } catch (FsException e) {
+            // a copy may have a mode that does not let its owner read it
+            if (e.errno() != Errno.EACCES) {
+                throw e;
             }
         } finally {
             Calls.close(fd);
@@ -165,14 +260,22 @@ final class LocalDirectory implements BatchRunner {
         FileStat stat = entry.stat();
         switch (entry.kind()) {
             case LINK -> {
-                calls.link(top, bytes(entry), dir, entry.name());
+                int existing = calls.pinBelow(top, bytes(entry));
+                try {
+                    calls.link(existing, dir, entry.name());
+                } finally {
+                    Calls.close(existing);
+                }
                 return;
             }
-            case FILE -> write(dir, entry, NEW, 0);
+            case FILE -> {
+                finish(calls.open(dir, entry.name(), NEW, PRIVATE_FILE), entry);
+                return;
+            }
             case SYMLINK -> calls.symlink(bytes(entry), dir, entry.name());
             default -> calls.mknod(dir, entry.name(), stat.type() | PRIVATE_FILE, stat.rdev());
         }
-        attributes.apply(dir, entry);
+        apply(calls.pin(dir, entry.name()), entry);
     }
 
     private static byte[] bytes(BulkEntry entry) {
@@ -180,42 +283,42 @@ final class LocalDirectory implements BatchRunner {
     }
 
     private int compare(int dir, BulkEntry entry) throws FsException {
-        FileStat there = calls.stat(dir, entry.name()).stat();
-        if (there.isDirectory()) {
-            return Outcome.DIRECTORY;
+        int fd = calls.pin(dir, entry.name());
+        int existing = NONE;
+        try {
+            Calls.Found there = calls.stat(fd);
+            if (there.stat().isDirectory()) {
+                return Outcome.DIRECTORY;
+            }
+            if (entry.kind() == Kind.LINK) {
+                existing = calls.pinBelow(top, bytes(entry));
+                return there.isSame(calls.stat(existing)) ? Outcome.SAME : Outcome.DIFFERENT;
+            }
+            if (!attributes.isCopy(fd, there.stat(), entry.stat(), entry.data())) {
+                return Outcome.DIFFERENT;
+            }
+            attributes.align(fd, there.stat(), entry.stat());
+            return Outcome.SAME;
+        } finally {
+            Calls.close(existing);
+            Calls.close(fd);
         }
-        if (entry.kind() == Kind.LINK) {
-            return there.ino() == calls.stat(top, bytes(entry)).stat().ino() ? Outcome.SAME : Outcome.DIFFERENT;
-        }
-        if (!isSame(dir, there, entry)) {
-            return Outcome.DIFFERENT;
-        }
-        attributes.align(dir, entry.name(), there, entry.stat());
-        return Outcome.SAME;
-    }
-
-    private boolean isSame(int dir, FileStat there, BulkEntry entry) throws FsException {
-        FileStat wanted = entry.stat();
-        if (there.type() != wanted.type() || !there.mtime().equals(wanted.mtime())) {
-            return false;
-        }
-        if (wanted.isRegular()) {
-            return there.size() == wanted.size();
-        }
-        return wanted.isSymlink()
-                ? Arrays.equals(calls.readlink(dir, entry.name()), bytes(entry))
-                : there.rdev() == wanted.rdev();
     }
 
     private int verify(int dir, BulkEntry entry) throws FsException {
-        FileStat there = calls.stat(dir, entry.name()).stat();
-        boolean same = switch (entry.kind()) {
-            case LINK -> there.nlink() > 1;
-            case DATA -> holds(dir, entry, entry.stat().size());
-            case FILE -> isSame(dir, there, entry) && holds(dir, entry, 0);
-            default -> isSame(dir, there, entry);
-        };
-        return same ? Outcome.SAME : Outcome.DIFFERENT;
+        int fd = calls.pin(dir, entry.name());
+        try {
+            FileStat there = calls.stat(fd).stat();
+            boolean same = switch (entry.kind()) {
+                case LINK -> there.nlink() > 1;
+                case DATA -> holds(dir, entry, entry.stat().size());
+                case FILE -> attributes.isCopy(fd, there, entry.stat(), entry.data()) && holds(dir, entry, 0);
+                default -> attributes.isCopy(fd, there, entry.stat(), entry.data());
+            };
+            return same ? Outcome.SAME : Outcome.DIFFERENT;
+        } finally {
+            Calls.close(fd);
+        }
     }
 
     private boolean holds(int dir, BulkEntry entry, long offset) throws FsException {
@@ -230,6 +333,7 @@ final class LocalDirectory implements BatchRunner {
 
     @Override
     public synchronized void close() {
+        unfinished.values().forEach(Calls::close);
         Calls.close(top);
         calls.close();
         arena.close();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Iterator;
@@ -34,6 +35,12 @@ import org.scoutfs.format.Le;
 final class Target implements AutoCloseable {
     private static final int PIECE_BYTES = 512 << 10;
 
+    /** An unfinished new file under its own name would keep its room while the next run replaces it. */
+    private static final long PART_FROM_BYTES = 256 << 20;
+
+    /** Of a file's name, in the name under which its replacement is written. */
+    private static final int MAX_PART_NAME_BYTES = 200;
+
     /** More than there are processors: on a busy machine each batch waits for its turn several times. */
     private static final int BATCHES_AT_ONCE = 4;
 
@@ -58,6 +65,9 @@ final class Target implements AutoCloseable {
     private final HardLinks links = new HardLinks();
     private BatchSender.Batch batch;
 
+    /** The same directory for renames, which batches lack; null if the kernel does not reach it. */
+    private @Nullable LocalDirectory renames;
+
     /**
      * @param runner closed with this
      * @param path of its directory, for messages
@@ -80,7 +90,14 @@ final class Target implements AutoCloseable {
             runner = new LocalDirectory(path);
         }
         Set<BulkOrder> orders = verifies ? EnumSet.of(BulkOrder.WRITE, BulkOrder.VERIFY) : EnumSet.of(BulkOrder.WRITE);
-        return new Target(runner, path, orders, report);
+        Target target = new Target(runner, path, orders, report);
+        try {
+            target.renames = runner instanceof LocalDirectory local ? local : new LocalDirectory(path);
+            return target;
+        } catch (FsException e) {
+            target.close();
+            throw e;
+        }
     }
 
     /** Why nothing more can succeed. */
@@ -186,15 +203,57 @@ final class Target implements AutoCloseable {
         if (there == Outcome.SAME || there == Outcome.LEFT_OUT) {
             return;
         }
-        // what is there goes before anything of the new one arrives
-        if (there != Outcome.MISSING && ask(BulkOrder.WRITE, List.of(BulkEntry.of(Kind.REMOVE, item.name())))[0] < 0) {
-            return;
+        boolean replaces = there == Outcome.DIFFERENT;
+        if (renames != null
+                && (replaces || there == Outcome.MISSING && item.stat().size() >= PART_FROM_BYTES)) {
+            writeAsPart(item, contents, renames, replaces);
+        } else if (there == Outcome.MISSING
+                || ask(BulkOrder.WRITE, List.of(BulkEntry.of(Kind.REMOVE, item.name())))[0] >= 0) {
+            long since = batch.number;
+            set(item.name(), write(item, contents), item.xattrs(), since);
         }
-        long since = batch.number;
+    }
+
+    /** @return its attributes, with the size that it has got */
+    private FileStat write(Item item, Contents contents) throws FsException, IOException {
         // also makes a file that has nothing but holes
         add(data(item.name(), 0, Item.NOTHING));
-        long size = copy(item, contents, this::add);
-        set(item.name(), item.stat().withSize(size), item.xattrs(), since);
+        return item.stat().withSize(copy(item, contents, this::add));
+    }
+
+    /**
+     * Under another name first, so that what is there stays until its replacement is complete. The same command removes
+     * what a killed one leaves.
+     */
+    private void writeAsPart(Item item, Contents contents, LocalDirectory directory, boolean replaces)
+            throws FsException, IOException {
+        byte[] start = Arrays.copyOf(item.name(), Math.min(item.name().length, MAX_PART_NAME_BYTES));
+        Item part = item.withName(ByteText.encode("." + ByteText.decode(start) + ".scoutfs-part"));
+        flush();
+        removeIfThere(part.name());
+        long failed = made.failedBatches();
+        try {
+            FileStat written = write(part, contents);
+            flush();
+            if (made.failedBatches() != failed) {
+                return;
+            }
+            set(part.name(), written, part.xattrs(), batch.number);
+            flush();
+            // a new file is of use also where owners cannot be set
+            if (!replaces || made.failedBatches() == failed) {
+                directory.rename(path(new byte[] {'.'}), part.name(), item.name(), replaces);
+            }
+        } finally {
+            flush();
+            removeIfThere(part.name());
+        }
+    }
+
+    private void removeIfThere(byte[] name) {
+        if (compare(List.of(Item.bare(name, FileStat.NONE, 0)))[0] == Outcome.DIFFERENT) {
+            ask(BulkOrder.WRITE, List.of(BulkEntry.of(Kind.REMOVE, name)));
+        }
     }
 
     /** @return how long it is: it may have been cut off meanwhile */
@@ -286,18 +345,27 @@ final class Target implements AutoCloseable {
 
     /** Waits until everything is done. @return what that was */
     BatchReport finish() {
+        flush();
+        return made;
+    }
+
+    /** Waits for all that was added, and goes on in the same directory. */
+    private void flush() {
         do {
             sender.send(batch);
             sender.await(batch.number);
             batch = sender.begin();
             addLater();
         } while (!batch.isEmpty());
-        return made;
+        levels.forEach(level -> batch.add(BulkEntry.enter(level.name)));
     }
 
     @Override
     public void close() {
         sender.close();
+        if (renames != null && !renames.equals(runner)) {
+            renames.close();
+        }
         runner.close();
         arena.close();
     }

@@ -24,8 +24,17 @@ public final class VolumeDirectory implements BatchRunner, AutoCloseable {
     private final MemorySegment answer = PageMemory.allocateDense(arena, ANSWER_BYTES);
 
     public VolumeDirectory(String path) throws FsException {
+        this(path, path);
+    }
+
+    /** Of a directory that is open already. */
+    VolumeDirectory(String path, int fd) throws FsException {
+        this(path, "/proc/self/fd/" + fd);
+    }
+
+    private VolumeDirectory(String path, String opened) throws FsException {
         this.path = path;
-        this.directory = IoctlFile.open(path, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY);
+        this.directory = IoctlFile.open(opened, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY);
     }
 
     /** Whether it is one of a mounted volume whose daemon takes batches. */

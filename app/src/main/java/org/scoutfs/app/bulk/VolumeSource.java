@@ -32,8 +32,8 @@ final class VolumeSource implements AutoCloseable {
     VolumeSource(CopyTask task, String path) throws FsException {
         this.task = task;
         this.path = path;
-        this.tree = new VolumeDirectory(path);
-        this.top = task.calls().openDirectory(Calls.HERE, ByteText.encode(path + "/"));
+        this.top = task.calls().openDirectory(Calls.HERE, ByteText.encode(path.replaceFirst("(?<=.)/+$", "")));
+        this.tree = new VolumeDirectory(path, top);
         this.found = task.calls().stat(top);
     }
 

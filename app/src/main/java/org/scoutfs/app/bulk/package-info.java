@@ -7,8 +7,10 @@
  *
  * <p>All copies are made by one {@link org.scoutfs.app.bulk.Target}, whose batches a
  * {@link org.scoutfs.app.bulk.BatchRunner} runs wherever the copy goes. What is copied comes from a tree of this
- * machine ({@code LocalSource}), from a mounted volume in batches ({@code VolumeSource}), from a tar archive, or from
- * an archive's catalog.
+ * machine ({@code LocalSource}), from a mounted volume in batches ({@code VolumeSource}), or from a tar archive.
+ *
+ * <p>Files of an archive's catalog are restored by system calls instead ({@code RestoredTree}): each gets its name only
+ * when it is complete, which batches cannot do.
  */
 @NullMarked
 package org.scoutfs.app.bulk;

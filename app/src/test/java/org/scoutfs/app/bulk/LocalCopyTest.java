@@ -1,9 +1,13 @@
 package org.scoutfs.app.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,10 +21,15 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.bulk.BulkEntry;
+import org.scoutfs.bulk.BulkEntry.Kind;
+import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
+import org.scoutfs.bulk.Outcome;
 import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Timespec;
 
 /** Copies between directories of this machine that are in no volume. */
 class LocalCopyTest implements Report {
@@ -146,6 +155,109 @@ class LocalCopyTest implements Report {
         }
         assertThat(failures).containsExactly("x.tar EIO the archive ends in the middle of a file");
         assertThat(to.resolve("file")).hasContent("x".repeat(600));
+    }
+
+    private void untar(InputStream archive) throws FsException {
+        try (Target target = Target.open(to.toString(), false, this);
+                Calls calls = new Calls();
+                SlowReads reads = new SlowReads(failures::add)) {
+            OfflineFiles left = new OfflineFiles(OfflineFiles.Rule.WAIT, target::compare, target::kept, this);
+            CopyTask task = new CopyTask(calls, target, new Calls.Found(FileStat.NONE, -1), left, reads, this);
+            new TarSource("x.tar", archive, task).copy();
+            target.finish();
+        }
+    }
+
+    @Test
+    void replacesALargeFileOnlyWithAWholeOne() throws Exception {
+        byte[] archive = TarHeaderTest.entry('0', "file", "x".repeat(LARGE));
+        Files.writeString(to.resolve("file"), "today");
+
+        untar(new ByteArrayInputStream(archive, 0, LARGE - 1000));
+        assertThat(failures).hasSize(1);
+        assertThat(Files.size(to.resolve("file"))).isEqualTo(5);
+        assertThat(to.toFile().list()).containsExactly("file");
+
+        Files.writeString(to.resolve(".file.scoutfs-part"), "of a killed command");
+        untar(new ByteArrayInputStream(archive));
+        assertThat(failures).hasSize(1);
+        assertThat(Files.size(to.resolve("file"))).isEqualTo(LARGE);
+        assertThat(to.toFile().list()).containsExactly("file");
+    }
+
+    @Test
+    void hugeFileGetsItsNameWhenItIsComplete() throws Exception {
+        Timespec time = new Timespec(1, 0);
+        FileStat stat = new FileStat(0100600, 0, 0, 0, time, time, 1, 1L << 30, 0, 0, 0, 0);
+        try (Target target = Target.open(to.toString(), false, this)) {
+            Item huge = Item.bare(ByteText.encode("huge"), stat, 0);
+            assertThatThrownBy(() -> target.put(huge.withContents((_, _) -> {
+                        throw new IOException("damaged");
+                    })))
+                    .hasMessage("damaged");
+            target.finish();
+            assertThat(to).isEmptyDirectory();
+
+            target.put(huge.withContents((offset, bytes) -> offset == 0 ? bytes.byteSize() : 0));
+            target.finish();
+        }
+        assertThat(to.toFile().list()).containsExactly("huge");
+    }
+
+    @Test
+    void makesNoHardLinkThroughASymbolicOne() throws Exception {
+        Files.createSymbolicLink(to.resolve("way"), from.resolve("a"));
+        try (Target target = Target.open(to.toString(), false, this)) {
+            target.link(ByteText.encode("link"), FileStat.NONE, ByteText.encode("way/small"));
+            target.finish();
+        }
+        assertThat(to.resolve("link")).doesNotExist();
+        assertThat(failures).containsExactly(to + "/link ENOTDIR ");
+    }
+
+    private static void run(LocalDirectory directory, BulkEntry entry) throws FsException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment in = arena.allocate(entry.bytes());
+            entry.write(in, 0);
+            directory.run(BulkOrder.WRITE, in, arena.allocate(Outcome.BYTES));
+        }
+    }
+
+    @Test
+    void leavesAloneWhatTakesTheNameOfAnUnfinishedCopy() throws Exception {
+        byte[] name = ByteText.encode("file");
+        FileStat stat = new FileStat(0100666, 0, 0, 0, new Timespec(1, 0), new Timespec(1, 0), 1, 3, 0, 0, 0, 0);
+        LocalDirectory directory = new LocalDirectory(to.toString());
+        try {
+            run(directory, BulkEntry.of(Kind.DATA, name));
+            Files.move(to.resolve("file"), to.resolve("moved"));
+            Files.createLink(to.resolve("file"), from.resolve("a/small"));
+            MemorySegment data = MemorySegment.ofArray(ByteText.encode("new"));
+            run(directory, BulkEntry.of(Kind.DATA, name, FileStat.NONE, List.of(), data));
+            run(directory, BulkEntry.of(Kind.SET, name, stat, List.of(), Item.NOTHING));
+        } finally {
+            directory.close();
+        }
+        assertThat(from.resolve("a/small")).hasContent("small");
+        assertThat(Files.getAttribute(from.resolve("a/small"), "unix:mode")).isEqualTo(0104751);
+        assertThat(to.resolve("moved")).hasContent("new");
+    }
+
+    @Test
+    void givesAttributesToTheOpenFileAndNotToALinkInItsPlace() throws Exception {
+        Path file = Files.createFile(to.resolve("file"));
+        try (Calls calls = new Calls()) {
+            int fd = calls.pin(Calls.HERE, ByteText.encode(file.toString()));
+            FileStat own = calls.stat(fd).stat();
+            Files.move(file, to.resolve("moved"));
+            Files.createSymbolicLink(file, from.resolve("a/small"));
+            Timespec time = new Timespec(1, 0);
+            FileStat wanted = new FileStat(0100666, own.uid(), own.gid(), 0, time, time, 1, 0, 0, 0, 0, 0);
+            new LocalAttributes(calls).apply(fd, wanted, List.of());
+            Calls.close(fd);
+        }
+        assertThat(Files.getAttribute(from.resolve("a/small"), "unix:mode")).isEqualTo(0104751);
+        assertThat(Files.getAttribute(to.resolve("moved"), "unix:mode")).isEqualTo(0100666);
     }
 
     @Override

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.storage.s3.S3Server;
 
 /** Volumes that are lost with both devices, and made anew from nothing but their store. */
@@ -50,6 +52,45 @@ class RestoreIT {
             environment = server.environment();
             loseAndRestore("s3://tape/volumes/one");
         }
+    }
+
+    @Test
+    void pathKeepsNewerFiles() throws Exception {
+        String store = dir.resolve("store").toString();
+        try (TestVolume volume = TestVolume.create(Files.createDirectories(dir.resolve("first")), PORT)) {
+            volume.mount("");
+            Path mount = volume.mountPoint();
+            Path report = Files.createDirectory(mount.resolve("report"));
+            Files.writeString(report.resolve("figures"), "figures");
+            Files.writeString(report.resolve("text"), "draft");
+            scoutfs("archive", "init", "-p", mount.toString(), "--store", store);
+            scoutfs("archive", "run", "-p", mount.toString(), "--store", store, "--once");
+            Files.delete(report.resolve("figures"));
+            Files.writeString(report.resolve("text"), "the work of today");
+            List<String> restore =
+                    List.of("archive", "restore", "--store", store, "--path", "/report", "--into", mount.toString());
+
+            InProcess.Result kept = run(restore, "--json");
+            assertThat(kept.exitCode()).isEqualTo(3);
+            assertThat(kept.out()).contains("/report/text\",\"result\":\"kept\"");
+            assertThat(report.resolve("figures")).hasContent("figures");
+
+            Files.move(Path.of(store, "objects"), dir.resolve("away"));
+            assertThat(run(restore, "--force").exitCode()).isEqualTo(1);
+            assertThat(report.resolve("text")).hasContent("the work of today");
+
+            Files.move(dir.resolve("away"), Path.of(store, "objects"));
+            assertThat(run(restore, "--force").exitCode()).isZero();
+            assertThat(report.resolve("text")).hasContent("draft");
+            assertThat(run(restore).exitCode()).isZero();
+            assertThat(report.toFile().list()).containsExactlyInAnyOrder("figures", "text");
+            volume.unmount();
+            volume.check();
+        }
+    }
+
+    private static InProcess.Result run(List<String> words, String... more) {
+        return InProcess.run(Stream.concat(words.stream(), Stream.of(more)).toArray(String[]::new));
     }
 
     private String tree(String what, Path place) throws IOException, InterruptedException {

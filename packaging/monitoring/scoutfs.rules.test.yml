@@ -417,6 +417,8 @@ tests:
         values: 0x10 1x10 0x10
       - series: 'scoutfs_archive_trouble{trouble="staging", store="/tape", instance="a:1"}'
         values: 0x10 1x10 0x10
+      - series: 'scoutfs_archive_trouble{trouble="exposed", store="/tape", instance="a:1"}'
+        values: 0x10 1x10 0x10
       - series: 'scoutfs_archive_trouble{trouble="lost", store="/tape", instance="a:1"}'
         values: 0x10 1x10 0x10
     alert_rule_test:
@@ -430,6 +432,15 @@ tests:
               summary: "/tape: the agent cannot use this archive store"
               description: "Enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the agent tries again every ten seconds."
       - alertname: ScoutfsArchiveStoreFails
+        eval_time: 1m40s
+      - alertname: ScoutfsArchiveStoreExposed
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /tape}
+            exp_annotations:
+              summary: "/tape: other users can read the archived files of all users"
+              description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export."
+      - alertname: ScoutfsArchiveStoreExposed
         eval_time: 1m40s
       - alertname: ScoutfsArchiveFilesFail
         eval_time: 40s

@@ -227,6 +227,15 @@ groups:
           summary: "{{ $labels.store }}: the agent cannot use this archive store"
           description: "Enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the agent tries again every ten seconds."
 
+      - alert: ScoutfsArchiveStoreExposed
+        expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: other users can read the archived files of all users"
+          description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export."
+
       - alert: ScoutfsArchiveFilesFail
         expr: max by (store) (scoutfs_archive_trouble{trouble="archiving"}) == 1
         for: 4s

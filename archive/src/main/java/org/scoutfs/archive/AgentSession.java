@@ -131,6 +131,7 @@ final class AgentSession implements AutoCloseable {
             release(true);
             return true;
         }
+        works.forEach(StoreWork::keepPrivate);
         if (options.once()) {
             return once();
         }
@@ -333,6 +334,8 @@ final class AgentSession implements AutoCloseable {
             works.get(i)
                     .trySaveStatus(
                             volume.ident(), who, options.once(), catalogs.get(i).status(), done);
+            // the store may have been mounted, or opened to others, since the start
+            works.get(i).keepPrivate();
         }
     }
 

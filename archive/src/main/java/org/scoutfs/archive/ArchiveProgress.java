@@ -110,6 +110,10 @@ public record ArchiveProgress(
         if (store.storage().isFull()) {
             found.put(ArchiveTrouble.STORE, "no space is left in it");
         }
+        String exposure = store.exposure();
+        if (!exposure.isEmpty()) {
+            found.put(ArchiveTrouble.EXPOSED, exposure);
+        }
         for (Map<String, String> agent : told) {
             boolean ends = agent.getOrDefault("once", "").equals("true");
             if (ends || nowSeconds - seconds(agent) < FRESH_SECONDS) {

@@ -11,7 +11,15 @@ public enum ArchiveTrouble {
     /** Contents cannot be brought back for now; programs wait for them. */
     STAGING,
     /** The archive does not have contents that were released; programs get EIO. */
-    LOST;
+    LOST,
+    /** Other users can get into the store. Found in the store itself, where an agent may be unable to write. */
+    EXPOSED;
+
+    /** Completes the reason for {@link #EXPOSED}. */
+    static String exposed(String reason) {
+        return "other users can read the archived files of all users: " + reason
+                + "; give the directory to root with mode 700, or set that in the options of its mount or export";
+    }
 
     /** As the metrics name it. */
     public String word() {

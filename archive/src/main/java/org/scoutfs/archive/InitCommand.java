@@ -59,10 +59,18 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
             try (ObjectStorage storage = target.stores().storage(store, host)) {
                 ArchiveStore.createPacked(storage, id, fsid);
             }
-        } else if (packed) {
+            return;
+        }
+        if (packed) {
             ArchiveStore.createPacked(NameText.path(store), id, fsid);
         } else {
             ArchiveStore.create(NameText.path(store), id, fsid);
+        }
+        try (ArchiveStore made = ArchiveStore.open(NameText.path(store), id)) {
+            String exposure = made.exposure();
+            if (!exposure.isEmpty()) {
+                target.log().problem(ArchiveTrouble.exposed(exposure));
+            }
         }
     }
 }

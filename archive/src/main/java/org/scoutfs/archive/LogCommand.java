@@ -1,6 +1,7 @@
 package org.scoutfs.archive;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.catalog.Catalog;
@@ -66,7 +67,8 @@ public final class LogCommand extends ListingCommand {
             }
             moments.forEach(moment -> out.row(new LogRow(moment)));
         } catch (IOException e) {
-            throw new FsException(Failures.errno(e), "cannot read the catalog: " + Reason.of(e), e);
+            Errno errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Failures.errno(e);
+            throw new FsException(errno, "cannot read the catalog: " + Reason.of(e), e);
         }
     }
 

@@ -61,7 +61,7 @@ public final class StatusCommand extends ListingCommand {
         StorePosition position = store.position();
         int behind = volume.changed(new SeqEntry(position.seq(), position.ino() + 1), LIMIT)
                 .size();
-        return new NamedValues(NamedValues.Style.COLON)
+        NamedValues values = new NamedValues(NamedValues.Style.COLON)
                 .text("store", "%016x".formatted(store.id()))
                 .text("fsid", "%016x".formatted(store.fsid()))
                 .unsigned("position", position.seq())
@@ -69,6 +69,8 @@ public final class StatusCommand extends ListingCommand {
                 .unsigned("to_try_again", position.again().size())
                 .unsigned("data_used_percent", volume.space().usedPercent())
                 .unsigned("waiting", waiting(volume));
+        String exposure = store.exposure();
+        return exposure.isEmpty() ? values : values.text("warning", ArchiveTrouble.exposed(exposure));
     }
 
     private static int waiting(Volume volume) throws FsException {

@@ -1,6 +1,7 @@
 package org.scoutfs.archive;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class StoreOptions {
             try {
                 opened.add(ArchiveStore.open(storage(store, host), host.random().nextLong()));
             } catch (IOException e) {
-                throw new FsException(Errno.ENOENT, Reason.of(e), e);
+                Errno errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Errno.ENOENT;
+                throw new FsException(errno, Reason.of(e), e);
             }
         }
         requireApart(opened);

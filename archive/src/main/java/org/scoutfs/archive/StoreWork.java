@@ -1,5 +1,6 @@
 package org.scoutfs.archive;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ final class StoreWork implements AutoCloseable {
     private final AgentLog log;
     private volatile ObjectStorage.@Nullable Held lock;
     private long notBeforeNanos;
+
+    /** What the log last said of other users' access. */
+    @GuardedBy("this")
+    private String exposure = "";
 
     StoreWork(ArchiveStore store, Archiver archiver, HostClock clock, AgentLog log) {
         this.store = store;
@@ -123,6 +128,28 @@ final class StoreWork implements AutoCloseable {
         } catch (IOException e) {
             // the store cannot be written, which the archiving thread tells the log
             log.troubles().storeFails(store.id(), Reason.of(e));
+        }
+    }
+
+    /** Keeps other users out of the store, or logs why that fails, once for each reason. Any thread. */
+    synchronized void keepPrivate() {
+        String failure = "chmod does not help";
+        try {
+            if (!store.exposure().isEmpty()) {
+                try {
+                    store.makePrivate();
+                } catch (IOException e) {
+                    store.checkPresent();
+                    failure = Reason.of(e);
+                }
+            }
+            String now = store.exposure();
+            if (!now.isEmpty() && !now.equals(exposure)) {
+                log.problem("cannot make the store private (" + failure + "), so " + ArchiveTrouble.exposed(now));
+            }
+            exposure = now;
+        } catch (IOException e) {
+            // the store does not answer, which its next use reports
         }
     }
 

@@ -194,6 +194,11 @@ public enum Alert {
             "enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the"
                     + " agent tries again every ten seconds",
             "'scoutfs status --store STORE' has the reason."),
+    ARCHIVE_STORE_EXPOSED(
+            Severity.WARNING,
+            "other users can read the archived files of all users",
+            "give the store's directory to root with mode 700, or set that in the options of its mount or export",
+            "Agents set the mode themselves where they can; their log says why they cannot."),
     ARCHIVE_FILES_FAIL(
             Severity.WARNING,
             "files cannot be archived",

@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.scoutfs.archive.ArchiveBacklog;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.common.mounts.MountFacts;
@@ -28,9 +31,31 @@ public record Problem(String alert, boolean urgent, String where, String what, S
     private static final String RESTORE =
             "restore these files from the archive: 'scoutfs archive release', then 'scoutfs archive stage'";
 
+    /** In place of a reason that is not for everybody. */
+    static final String FOR_ROOT = "'scoutfs status' shows the details to root";
+
     static final double META_LOW = 0.1;
     static final double DATA_LOW = 0.05;
     static final long ARCHIVE_LATE_SECONDS = 6 * 3600;
+
+    /** Their reasons come from agents and scrubs, which name users' files. Daemons name only inodes. */
+    private static final Set<String> WITH_FILE_NAMES = Stream.of(
+                    Alert.ARCHIVE_STORE_FAILS,
+                    Alert.ARCHIVE_FILES_FAIL,
+                    Alert.STAGING_FAILS,
+                    Alert.ARCHIVE_LACKS_CONTENTS,
+                    Alert.SCRUB_FOUND,
+                    Alert.SCRUB_FAILS)
+            .map(Alert::alertName)
+            .collect(Collectors.toUnmodifiableSet());
+
+    /** As everybody may see it: without a reason that can name a user's file. */
+    public Problem withoutFileNames() {
+        int reason = what.indexOf(": ");
+        return reason < 0 || !WITH_FILE_NAMES.contains(alert)
+                ? this
+                : new Problem(alert, urgent, where, what.substring(0, reason) + ": " + FOR_ROOT, advice);
+    }
 
     /**
      * Of all mounts and volumes of this host, the urgent ones first. What shows only over time is not among them: a log
@@ -157,7 +182,11 @@ public record Problem(String alert, boolean urgent, String where, String what, S
     private static void ofStore(StoreFacts store, long nowSeconds, List<Problem> found) {
         String where = store.path();
         if (store.progress() == null) {
-            found.add(Alert.ARCHIVE_STORE_DOWN.problem(where, ""));
+            Problem down = Alert.ARCHIVE_STORE_DOWN.problem(where, store.forbidden() ? "it is private" : "");
+            found.add(
+                    store.forbidden()
+                            ? new Problem(down.alert, down.urgent, where, down.what, "run the command as root")
+                            : down);
         } else {
             store.progress().troubles().forEach((trouble, reason) -> found.add(of(trouble, where, reason)));
             if (store.isStopped()) {
@@ -178,6 +207,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case STORE -> Alert.ARCHIVE_STORE_FAILS.problem(where, reason);
             case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL.problem(where, reason);
             case STAGING -> Alert.STAGING_FAILS.problem(where, reason);
+            case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED.problem(where, reason);
             case LOST -> Alert.ARCHIVE_LACKS_CONTENTS.problem(where, reason);
         };
     }

@@ -3,12 +3,17 @@ package org.scoutfs.app.facts;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.Durable;
+import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -20,11 +25,16 @@ import org.scoutfs.libc.NameText;
  * FSID-data.running, FSID-data.last    the same for contents
  * FSID.failed, ...     why the last one could not go on; none once one has
  * FSID.lock, ...       held by who scrubs
+ * FSID.last.public, ...   the same without texts, for other users
  * </pre>
+ *
+ * <p>Problems and failures name users' files, so only the copies without them are for everybody.
  */
 public final class ScrubFiles {
     /** Where all hosts have them. */
     public static final Path DIRECTORY = Path.of("/var/lib/scoutfs/scrub");
+
+    private static final String PUBLIC = ".public";
 
     private final Path directory;
     private final String name;
@@ -57,6 +67,11 @@ public final class ScrubFiles {
             return NameText.decode(Files.readAllBytes(file(what)));
         } catch (NoSuchFileException e) {
             return "";
+        } catch (AccessDeniedException e) {
+            if (what.endsWith(PUBLIC)) {
+                throw e;
+            }
+            return read(what + PUBLIC);
         }
     }
 
@@ -73,42 +88,68 @@ public final class ScrubFiles {
     /** @param reason empty if it goes on */
     public void saveFailure(String reason) throws IOException {
         if (reason.isEmpty()) {
-            Files.deleteIfExists(file("failed"));
+            delete("failed");
         } else {
-            Files.write(file("failed"), NameText.encode(reason.replace('\n', ' ') + "\n"));
+            write("failed", reason.replace('\n', ' ') + "\n");
         }
     }
 
     /** Replaces a record as a whole. One that is ended takes the place of the last one. */
     public void save(ScrubRecord record) throws IOException {
-        Path written = file("new");
-        Files.write(
-                written,
-                NameText.encode(record.text()),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
         boolean ended = record.endedSeconds() != 0;
-        Files.move(
-                written,
-                file(ended ? "last" : "running"),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        write(ended ? "last" : "running", record.text());
         if (ended) {
-            Files.deleteIfExists(file("running"));
+            delete("running");
+        }
+    }
+
+    private void write(String what, String text) throws IOException {
+        Path written = file("new");
+        String shown = what.equals("failed")
+                ? Problem.FOR_ROOT + "\n"
+                : text.replaceAll("(?md)^problem .*", "problem " + Problem.FOR_ROOT);
+        Files.deleteIfExists(written);
+        Files.write(written, NameText.encode(shown));
+        Files.move(written, file(what + PUBLIC), StandardCopyOption.ATOMIC_MOVE);
+        Durable.replace(file(what), written, text);
+    }
+
+    private void delete(String what) throws IOException {
+        Files.deleteIfExists(file(what));
+        Files.deleteIfExists(file(what + PUBLIC));
+    }
+
+    /** Earlier releases wrote them for everybody. */
+    private void makePrivate() throws IOException {
+        for (String what : List.of("last", "running", "failed")) {
+            if (Files.exists(file(what)) && !PrivateFiles.isPrivate(file(what))) {
+                write(what, read(what));
+            }
         }
     }
 
     /** Is held by the one that scrubs on this host, until it is closed or the process ends; null if another does. */
     public @Nullable FileChannel lock() throws IOException {
         Files.createDirectories(directory);
-        FileChannel channel = FileChannel.open(file("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (Files.exists(file("lock"))) {
+            try {
+                // before it is locked: closing any descriptor of a file ends the locks on it
+                PrivateFiles.restrict(file("lock"));
+            } catch (FileSystemException e) {
+                // a file system without modes, or the file of another user: opening it decides
+            }
+        }
+        FileChannel channel = PrivateFiles.open(file("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (channel.tryLock() != null) {
+                makePrivate();
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
             // somebody in this process
+        } catch (IOException e) {
+            channel.close();
+            throw e;
         }
         channel.close();
         return null;

@@ -14,11 +14,17 @@ import org.scoutfs.error.Counted;
  * @param path its directory; users' text
  * @param progress null if the store cannot be looked at
  * @param backlog null if the store or its volume cannot be looked at
+ * @param forbidden whether this user has no permission for it
  */
 public record StoreFacts(
         String path,
         @Nullable ArchiveProgress progress,
-        @Nullable ArchiveBacklog backlog) implements Row {
+        @Nullable ArchiveBacklog backlog,
+        boolean forbidden) implements Row {
+    public StoreFacts(String path, @Nullable ArchiveProgress progress, @Nullable ArchiveBacklog backlog) {
+        this(path, progress, backlog, false);
+    }
+
     /** Whether nobody archives though somebody should; also if that cannot be found out. */
     public boolean isStopped() {
         return progress == null || progress.agent() == ArchiveProgress.Agent.MISSING;

@@ -28,6 +28,7 @@ public final class Stores {
     private final long restNanos;
     private final Questions<Optional<ArchiveProgress>> questions = new Questions<>();
     private final Map<String, Backlog> known = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
 
     private record Backlog(@Nullable ArchiveBacklog found, long nanos) {}
 
@@ -50,7 +51,10 @@ public final class Stores {
                 .forEach(mount -> mountPoints.put(Long.parseUnsignedLong(mount.fsid(), 16), mount.mountPoint()));
         Map<String, Callable<Optional<ArchiveProgress>>> asked = new LinkedHashMap<>();
         for (String path : names) {
-            asked.put(path, () -> answer(() -> ArchiveProgress.of(path)));
+            asked.put(path, () -> {
+                forbidden.put(path, Storages.isForbidden(path));
+                return answer(() -> ArchiveProgress.of(path));
+            });
             if (age(path) >= restNanos) {
                 // Apart from the others: these are asked of volumes, which may not answer.
                 asked.put("backlog of " + path, () -> {
@@ -67,7 +71,8 @@ public final class Stores {
             ArchiveProgress progress =
                     answers.getOrDefault(path, Optional.empty()).orElse(null);
             Backlog backlog = age(path) > restNanos + LATE_NANOS ? null : known.get(path);
-            found.add(new StoreFacts(path, progress, backlog == null ? null : backlog.found));
+            found.add(new StoreFacts(
+                    path, progress, backlog == null ? null : backlog.found, forbidden.getOrDefault(path, false)));
         }
         return found;
     }

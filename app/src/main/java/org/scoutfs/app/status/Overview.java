@@ -115,6 +115,16 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
         }
     }
 
+    /** For those who have not logged in. */
+    Overview withoutFileNames() {
+        return new Overview(
+                host,
+                seconds,
+                volumes,
+                stores,
+                problems.stream().map(Problem::withoutFileNames).toList());
+    }
+
     Level level() {
         if (problems.stream().anyMatch(Problem::urgent)) {
             return Level.URGENT;

@@ -22,7 +22,7 @@ public final class Watch implements AutoCloseable {
     private final Thread thread;
     private volatile Look last = new Look(new Overview("", 0, List.of(), List.of(), List.of()), Map.of());
 
-    /** One look, with the rates of the last hour by volume. */
+    /** One look, with the rates of the last hour by volume. It is served without a login. */
     record Look(Overview overview, Map<String, Map<History.Flow, List<Double>>> rates) {}
 
     /** Begins to look, and tells {@code log} when problems begin and end. */
@@ -38,7 +38,7 @@ public final class Watch implements AutoCloseable {
         try {
             while (true) {
                 Overview overview = observer.look();
-                last = new Look(overview, rates(overview, System.nanoTime()));
+                last = new Look(overview.withoutFileNames(), rates(overview, System.nanoTime()));
                 looked.countDown();
                 log.look(overview.problems());
                 TimeUnit.SECONDS.sleep(PAUSE_SECONDS);

@@ -46,6 +46,40 @@ class ScrubFilesTest {
     }
 
     @Test
+    void namesOfFilesAreForTheOwnerAlone() throws Exception {
+        Path state = Files.createDirectories(dir.resolve("new/scrub"));
+        // as earlier releases left them
+        for (String old : List.of("0123.last", "0123.lock")) {
+            Files.writeString(state.resolve(old), HALF.text());
+            Files.setAttribute(state.resolve(old), "unix:mode", 0644);
+        }
+        ScrubFiles files = files(false);
+        try (FileChannel _ = files.lock()) {
+            files.save(HALF);
+            files.saveFailure("cannot look at one thing");
+        }
+
+        assertThat(files.last()).isEqualTo(HALF);
+        for (String what : List.of("last", "running", "failed", "lock")) {
+            assertThat(Files.getAttribute(state.resolve("0123." + what), "unix:mode"))
+                    .as(what)
+                    .isEqualTo(0100600);
+        }
+        for (String what : List.of("last", "running", "failed")) {
+            assertThat(state.resolve("0123." + what + ".public")).content().doesNotContain("thing", "name");
+        }
+        assertThat(ScrubRecord.parse(Files.readString(state.resolve("0123.last.public")))
+                        .problems())
+                .hasSize(2);
+        List<ScrubFacts> scrubs = List.of(new ScrubFacts("0123", true, HALF, "one thing"));
+        for (List<Problem> problems :
+                List.of(Problem.of(List.of(), List.of(), scrubs, 0), ScrubFacts.failures(scrubs))) {
+            assertThat(problems.getFirst().what()).contains("one thing");
+            assertThat(problems.getFirst().withoutFileNames().toString()).doesNotContain("one thing");
+        }
+    }
+
+    @Test
     void beginsAnewAfterTextOfOtherForms() throws Exception {
         ScrubFiles files = files(false);
         Files.createDirectories(dir.resolve("new/scrub"));

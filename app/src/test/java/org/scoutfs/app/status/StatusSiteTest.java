@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.testing.Needs;
 
 /** The page as browsers and other programs get it. */
@@ -105,6 +107,37 @@ class StatusSiteTest {
         assertThat(ask("GET", "/", here, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"))
                 .as("a link")
                 .startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void namesNoFilesOfUsers() throws Exception {
+        Path store = dir.resolve("store");
+        ArchiveStore.create(store, 1, 2);
+        try (ArchiveStore opened = ArchiveStore.open(store, 1)) {
+            opened.saveStatus("agent", """
+                once true
+                store_problem /home/salaries: full
+                archiving_problem /home/salaries: no permission
+                staging_problem /home/salaries: no answer
+                lost_problem /home/salaries: damaged
+                """);
+        }
+        stop();
+        WebServer.Address address =
+                new WebServer.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "");
+        watch = new Watch(dir.resolve("run"), List.of(store.toString()), new PrintWriter(new StringWriter()));
+        server = WebServer.start(address, Map.of("/", new StatusSite(watch, address)));
+        uri = URI.create(
+                "http://127.0.0.1" + server.url().substring(server.url().lastIndexOf(':')));
+
+        for (String path : List.of("/", "/status.json")) {
+            assertThat(ask("GET", path, "Host: " + uri.getAuthority()))
+                    .contains("files cannot be archived", "ScoutfsStagingFails")
+                    .doesNotContain("salaries");
+        }
+        assertThat(InProcess.run("status", "--mounts", dir.resolve("run").toString(), "--store", store.toString())
+                        .out())
+                .contains("/home/salaries: no permission");
     }
 
     @Test

@@ -4,8 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
@@ -28,7 +27,7 @@ import org.scoutfs.libc.NameText;
 /**
  * A directory on any mounted file system that renames at once and makes files durable on fsync. Objects are files of
  * the same names; {@code tmp/} has those that are being written. Without it nothing is written: the file system may not
- * be mounted.
+ * be mounted. All that is made is private.
  */
 public final class DirectoryStorage implements ObjectStorage {
     private static final String TEMPORARIES = "tmp";
@@ -52,7 +51,7 @@ public final class DirectoryStorage implements ObjectStorage {
 
     /** Makes a directory able to keep objects. */
     public static void prepare(Path root) throws IOException {
-        Files.createDirectories(root.resolve(TEMPORARIES));
+        PrivateFiles.createDirectories(root.resolve(TEMPORARIES));
     }
 
     @Override
@@ -92,7 +91,7 @@ public final class DirectoryStorage implements ObjectStorage {
         try {
             return Files.readAllBytes(path(name));
         } catch (FileSystemException e) {
-            if (!(e instanceof NoSuchFileException) && !Files.isDirectory(root)) {
+            if (!(e instanceof NoSuchFileException || e instanceof AccessDeniedException) && !Files.isDirectory(root)) {
                 throw new NoSuchFileException(e.getFile(), null, NameText.of(root) + " is no directory");
             }
             throw e;
@@ -171,32 +170,7 @@ public final class DirectoryStorage implements ObjectStorage {
 
     @Override
     public @Nullable Held tryLock(String name) throws IOException {
-        FileChannel channel = FileChannel.open(path(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try {
-            FileLock lock = channel.tryLock();
-            if (lock != null) {
-                return new HeldFile(channel);
-            }
-        } catch (OverlappingFileLockException e) {
-            // this process has it
-        } catch (IOException e) {
-            channel.close();
-            throw e;
-        }
-        channel.close();
-        return null;
-    }
-
-    private record HeldFile(FileChannel channel) implements Held {
-        @Override
-        public boolean isHeld() {
-            return channel.isOpen();
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
-        }
+        return LockFile.tryLock(path(name));
     }
 
     @Override
@@ -236,7 +210,7 @@ public final class DirectoryStorage implements ObjectStorage {
             this.file = file;
             this.temporary = temporary;
             try {
-                this.channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                this.channel = PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             } catch (NoSuchFileException e) {
                 throw new IOException(
                         NameText.of(root) + " has no folder '" + TEMPORARIES

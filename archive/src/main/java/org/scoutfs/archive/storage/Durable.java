@@ -16,7 +16,7 @@ public final class Durable {
 
     /** Replaces a file as a whole: a reader sees the old or the new text. */
     public static void replace(Path file, Path temporary, String text) throws IOException {
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = PrivateFiles.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(NameText.encode(text));
             while (bytes.hasRemaining()) {
@@ -34,7 +34,7 @@ public final class Durable {
             return;
         }
         makeFolder(folder.getParent(), top);
-        Files.createDirectories(folder);
+        PrivateFiles.createDirectories(folder);
         syncFolder(folder.getParent());
     }
 

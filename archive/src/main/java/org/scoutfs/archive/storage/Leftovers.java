@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
 
@@ -63,7 +64,8 @@ public final class Leftovers {
     }
 
     private static FileTime time(Path probe) throws IOException {
-        Files.createFile(probe);
+        PrivateFiles.open(probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)
+                .close();
         try {
             return Files.getLastModifiedTime(probe);
         } finally {

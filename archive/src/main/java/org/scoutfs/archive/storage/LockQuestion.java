@@ -14,7 +14,7 @@ import org.scoutfs.libc.OpenFlags;
 
 /**
  * Asks whether somebody has a file locked. To try it with a lock of one's own would keep others from it for that
- * moment.
+ * moment. Only write locks count: a read lock needs no more than permission to read.
  */
 public final class LockQuestion {
     private static final CFunction OPEN = CFunction.ofInt("open");
@@ -22,7 +22,7 @@ public final class LockQuestion {
     private static final CFunction CLOSE = CFunction.ofInt("close");
 
     private static final int F_OFD_GETLK = 36;
-    private static final short F_WRLCK = 1;
+    private static final short F_RDLCK = 0;
     private static final short F_UNLCK = 2;
 
     private LockQuestion() {}
@@ -38,7 +38,7 @@ public final class LockQuestion {
             try {
                 // struct flock: type s16 @0, whence s16 @2, start s64 @8, len s64 @16 (0: all), pid s32 @24
                 MemorySegment lock = arena.allocate(32, 8);
-                lock.set(JAVA_SHORT, 0, F_WRLCK);
+                lock.set(JAVA_SHORT, 0, F_RDLCK);
                 lock.set(JAVA_LONG, 8, 0L);
                 check((int) FCNTL.call(fd, F_OFD_GETLK, lock.address()), file);
                 return lock.get(JAVA_SHORT, 0) != F_UNLCK;

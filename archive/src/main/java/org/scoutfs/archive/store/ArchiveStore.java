@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.Leftovers;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 import org.scoutfs.libc.NameText;
 
@@ -72,8 +73,8 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public static void create(Path root, long id, long fsid) throws IOException {
         prepare(root);
-        Files.createDirectories(root.resolve("objects"));
-        Files.createDirectories(root.resolve("status"));
+        PrivateFiles.createDirectories(root.resolve("objects"));
+        PrivateFiles.createDirectories(root.resolve("status"));
         write(new DirectoryStorage(root, id), new StoreMark(StoreMark.FULL, id, fsid));
     }
 
@@ -84,7 +85,11 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     private static void prepare(Path root) throws IOException {
-        Files.createDirectories(root);
+        Path parent = root.toAbsolutePath().getParent();
+        if (parent != null) {
+            Files.createDirectories(parent);
+        }
+        PrivateFiles.createDirectories(root);
         if (Files.exists(root.resolve(MARK))) {
             throw new PlaceInUseException(NameText.of(root) + " is an archive store already");
         }
@@ -95,6 +100,11 @@ public final class ArchiveStore implements AutoCloseable {
                             + "; a new store needs an empty directory");
                 }
             }
+        }
+        try {
+            StoreAccess.restrict(root);
+        } catch (IOException e) {
+            // some file systems have no modes; exposure() reports it
         }
         DirectoryStorage.prepare(root);
     }
@@ -167,6 +177,24 @@ public final class ArchiveStore implements AutoCloseable {
         if (now.id() != mark.id() || now.fsid() != mark.fsid()) {
             throw new IOException(location() + " is another store now");
         }
+    }
+
+    /**
+     * Keeps other users out of a store in a directory, as far as its file system allows; {@link #exposure} has the
+     * result. Does not depend on the size of the store.
+     */
+    public void makePrivate() throws IOException {
+        Path directory = storage.directory();
+        if (directory != null) {
+            checkPresent();
+            StoreAccess.restrict(directory);
+        }
+    }
+
+    /** Why other users of this host can get into the store; empty if they cannot, and for buckets. */
+    public String exposure() throws IOException {
+        Path directory = storage.directory();
+        return directory == null ? "" : StoreAccess.exposure(directory);
     }
 
     private FileObjects files() {

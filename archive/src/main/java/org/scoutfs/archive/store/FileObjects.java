@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.Durable;
+import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -120,7 +121,7 @@ final class FileObjects {
 
         Target(Path temporary) throws IOException {
             this.temporary = temporary;
-            this.channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            this.channel = PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -23,6 +24,9 @@ public final class Storages {
      * @param host lives longer
      */
     public static ObjectStorage open(String store, S3Options options, Host host) throws IOException {
+        if (isForbidden(store)) {
+            throw StoreAccess.refused(store, new AccessDeniedException(store));
+        }
         if (!isBucket(store)) {
             return new DirectoryStorage(NameText.path(store), host.random().nextLong());
         }
@@ -46,6 +50,11 @@ public final class Storages {
     /** Whether a store can be looked for: its directory is there, or it is in a bucket. */
     public static boolean hasPlace(String store) {
         return isBucket(store) || Files.isDirectory(NameText.path(store));
+    }
+
+    /** Whether the directory of a store is closed to this user. */
+    public static boolean isForbidden(String store) {
+        return !isBucket(store) && hasPlace(store) && !Files.isExecutable(NameText.path(store));
     }
 
     /** Whether the text names a bucket, and no directory. */

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,6 +78,8 @@ record StoreMark(int version, long id, long fsid, List<Long> readers) {
                             + " is no archive store, or the store is not mounted there: it has no file 'store'"
                             + " (`scoutfs archive init' makes a new one)",
                     e);
+        } catch (AccessDeniedException e) {
+            throw StoreAccess.refused(storage.location(), e);
         }
         Matcher m = LINE.matcher(text);
         boolean known = m.matches() && Integer.parseInt(m.group(1)) <= PACKED;

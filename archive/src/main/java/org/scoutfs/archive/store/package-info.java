@@ -18,6 +18,9 @@
  * uses/IDENT                            when files came back to the mount IDENT ({@link org.scoutfs.archive.store.RecentUses})
  * </pre>
  *
+ * <p>A store has the contents and names of all users' files. In a directory it is for its owner alone
+ * ({@code StoreAccess}).
+ *
  * <p>An object never changes. It is there when it is complete and durable. The digest of the table behind its contents
  * is its name, and the table holds the digest of each part: so any part is verified without reading the others, and the
  * name tells which contents these are. In version 3 the record of a file says where its object is. Contents come first:

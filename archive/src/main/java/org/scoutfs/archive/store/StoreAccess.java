@@ -1,0 +1,79 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Keeps other users out of a store in a directory. Nothing in a directory can be reached without permission to search
+ * it, so the modes of old objects do not matter and no walk is needed.
+ */
+final class StoreAccess {
+    private static final List<String> FOLDERS = List.of("objects", "packs", "catalog", "status", "uses", "tmp");
+
+    private StoreAccess() {}
+
+    /** Restricts the top, and the folders in it: these may be the agent's where the top is not. */
+    static void restrict(Path root) throws IOException {
+        try {
+            PrivateFiles.restrict(root.toRealPath());
+        } finally {
+            for (String name : FOLDERS) {
+                if (Files.isDirectory(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                    PrivateFiles.restrict(root.resolve(name));
+                }
+            }
+        }
+    }
+
+    /** For a user who is kept out. */
+    static IOException refused(String store, AccessDeniedException cause) {
+        return new IOException(
+                "no permission for the store " + store
+                        + ", which holds the files of all users: run the command as root",
+                cause);
+    }
+
+    /** Why other users get in; empty if they do not. */
+    static String exposure(Path root) throws IOException {
+        if (!PrivateFiles.isPrivate(root)) {
+            return NameText.of(root) + " has the permissions "
+                    + PosixFilePermissions.toString(Files.getPosixFilePermissions(root));
+        }
+        int owner = owner(root);
+        return owner == 0 || owner == writer(root)
+                ? ""
+                : NameText.of(root) + " belongs to user " + Integer.toUnsignedString(owner);
+    }
+
+    /** The owner of what agents have written last. That is not root where a server maps root to another user. */
+    private static int writer(Path root) throws IOException {
+        int writer = owner(root.resolve("store"));
+        Path statuses = root.resolve("status");
+        FileTime latest = null;
+        for (Path status : Files.isDirectory(statuses) ? FileObjects.entries(statuses) : List.<Path>of()) {
+            try {
+                FileTime time = Files.getLastModifiedTime(status);
+                if (latest == null || time.compareTo(latest) > 0) {
+                    writer = owner(status);
+                    latest = time;
+                }
+            } catch (NoSuchFileException e) {
+                // removed meanwhile
+            }
+        }
+        return writer;
+    }
+
+    private static int owner(Path path) throws IOException {
+        return (Integer) Files.getAttribute(path, "unix:uid");
+    }
+}

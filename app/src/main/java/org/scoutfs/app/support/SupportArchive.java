@@ -37,6 +37,8 @@ final class SupportArchive implements AutoCloseable {
                     + "\\w*[\"']?\\h*[=:\\h]\\h*)(\"[^\"\\n]*\"|'[^'\\n]*'|\\S+)",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^\\s/]+(?=@)");
+
     private final Path file;
     private final String folder;
     private final long seconds;
@@ -130,7 +132,9 @@ final class SupportArchive implements AutoCloseable {
         String end = text.length() <= MOST_CHARS
                 ? text
                 : "(only the end is here)\n" + text.substring(text.length() - MOST_CHARS);
-        byte[] clean = NameText.encode(obscured.apply(SECRET.matcher(end).replaceAll("$1(taken out)")));
+        String withoutLogins = LOGIN_IN_URL.matcher(end).replaceAll("taken-out");
+        byte[] clean =
+                NameText.encode(obscured.apply(SECRET.matcher(withoutLogins).replaceAll("$1(taken out)")));
         tar.write(header(folder + "/" + path, clean.length, seconds));
         tar.write(clean);
         tar.write(new byte[Math.floorMod(-clean.length, BLOCK)]);

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Names of directories, devices and hosts and IP addresses are in it as they are, unless --obscure puts"
+            "Names of files, devices, hosts and buckets and IP addresses are in it as they are, unless --obscure puts"
                     + " other words for them, the same for the same name. Look at the archive before you give it away.",
             "",
             "Examples:",
@@ -127,9 +127,13 @@ public final class SupportCommand extends WatchCommand {
         }
         List<String> known = new ArrayList<>(stores);
         known.add(HostName.now());
+        // as the journal may have it
+        known.add(HostName.now().replaceFirst("\\..*", ""));
         mounts.forEach(mount -> known.addAll(List.of(mount.mountPoint(), mount.metaDevice())));
         devices.forEach(device -> known.add(NameText.of(device)));
-        return new Obscurer(key, known)::text;
+        Obscurer obscurer = new Obscurer(key, known);
+        stores.forEach(obscurer::learn);
+        return obscurer::text;
     }
 
     private List<Part> parts(List<MountFacts> mounts) {

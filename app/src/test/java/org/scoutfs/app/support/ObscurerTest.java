@@ -37,6 +37,32 @@ class ObscurerTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "OPTIONS=\"--store s3://acme-vault/acme/x?profile=acme --endpoint https://s3.acme.example:9000\"",
+                "--endpoint-url=acme.example --profile acme --region acme-1 --store 's3://b/my acme'",
+                "the connection to https://s3.acme.example:9000 fails (Connect to s3.acme.example:9000 failed)",
+                "cannot read s3://acme-vault/store: no route to acme-vault.s3.example",
+                "[2026-03-01 18:30:00] cannot archive /my acme/plan (acme), a: acme.txt, will try again: no space",
+                "[2026-03-01 18:30:00] /usr/my acme is not released: damaged",
+                "files cannot be archived: /home/a b/the acme plan.txt: Input/output error",
+                "the mount's log has 'the acme plan'",
+                "mountpoint acme2:/mnt/acme"
+            })
+    void bucketsEndpointsAndFilesAreReplaced(String text) {
+        assertThat(words.text(text)).doesNotContain("acme").contains("name-");
+    }
+
+    @Test
+    void bucketHasOneWordEverywhere() {
+        String bucket = words.text("'vault'").replace("'", "");
+
+        assertThat(words.text("s3://vault/7 at http://127.0.0.1:9000."))
+                .isEqualTo("s3://" + bucket + "/7 at http://127.0.0.1:9000.");
+        assertThat(words.text("vault is full")).isEqualTo(bucket + " is full");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
                 "127.0.0.1:42000",
                 "2026-12-20 16:40:12",
                 "at java.base/java.lang.Thread.run(Thread.java:1474)",

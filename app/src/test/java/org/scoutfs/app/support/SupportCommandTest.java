@@ -27,6 +27,7 @@ class SupportCommandTest {
         Files.writeString(directory.resolve("rid"), "fedcba9876543210\n");
         Files.writeString(directory.resolve("mountpoint"), "/mnt/big customer\n");
         Files.writeString(directory.resolve("server"), "10.1.2.3:42000\n");
+        Files.writeString(directory.resolve("options"), "https://me:hunter2@customer.example/\n");
         Files.writeString(directory.resolve("log"), "client connected to 10.1.2.3:42000, password=hunter2\n");
         return directory;
     }
@@ -62,6 +63,7 @@ class SupportCommandTest {
         Path found = unpacked(file);
         assertThat(Files.readString(found.resolve("mounts/" + IDENT + "/log")))
                 .isEqualTo("client connected to 10.1.2.3:42000, password=(taken out)\n");
+        assertThat(found.resolve("mounts/" + IDENT + "/options")).hasContent("https://taken-out@customer.example/");
         assertThat(found.resolve("host/versions.txt")).content().contains("scoutfs ", "Java ");
         assertThat(found.resolve("status.txt")).content().contains("/mnt/big customer", "exit code ");
         assertThat(found.resolve("report.txt")).content().contains("not taken  process of " + IDENT);

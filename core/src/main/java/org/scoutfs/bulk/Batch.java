@@ -15,10 +15,12 @@ import org.scoutfs.vfs.Vfs;
 abstract class Batch {
     final Vfs vfs;
     final Credentials who;
+    final CallerNames names;
 
-    Batch(Vfs vfs, Credentials who) {
+    Batch(Vfs vfs, Credentials who, CallerNames names) {
         this.vfs = vfs;
         this.who = who;
+        this.names = names;
     }
 
     /**
@@ -70,6 +72,7 @@ abstract class Batch {
                     return Outcome.LEFT_OUT;
                 }
                 try {
+                    names.check(path.dir(), entry.name());
                     return enter(path, entry);
                 } catch (FsException e) {
                     path.lose();
@@ -82,6 +85,7 @@ abstract class Batch {
                 }
                 try {
                     stopIfKilled();
+                    names.check(path.dir(), entry.name());
                     return run(path, entry);
                 } catch (FsException e) {
                     return -e.errno().number();

@@ -70,6 +70,11 @@ public enum BulkOrder {
         return bytes;
     }
 
+    /** Runs a batch for a caller who has nothing mounted in the volume. */
+    public int run(Vfs vfs, Credentials caller, long dir, MemorySegment in, MemorySegment out) throws FsException {
+        return run(vfs, caller, CallerNames.UNCOVERED, dir, in, out);
+    }
+
     /**
      * Runs a batch on this thread.
      *
@@ -78,31 +83,34 @@ public enum BulkOrder {
      * @throws FsException if nothing of it could be begun, the caller is being killed, or what was sent is no batch:
      *     EINVAL
      */
-    public int run(Vfs vfs, Credentials caller, long dir, MemorySegment in, MemorySegment out) throws FsException {
+    public int run(Vfs vfs, Credentials caller, CallerNames names, long dir, MemorySegment in, MemorySegment out)
+            throws FsException {
         Credentials who = new CallerChecks(caller);
         int[] used = new int[1];
         if (changes()) {
             CallerThread.changing();
-            vfs.together(() -> used[0] = run(who, vfs, dir, in, out));
+            vfs.together(() -> used[0] = run(who, names, vfs, dir, in, out));
         } else {
-            used[0] = run(who, vfs, dir, in, out);
+            used[0] = run(who, names, vfs, dir, in, out);
         }
         return used[0];
     }
 
-    private int run(Credentials who, Vfs vfs, long dir, MemorySegment in, MemorySegment out) throws FsException {
+    private int run(Credentials who, CallerNames names, Vfs vfs, long dir, MemorySegment in, MemorySegment out)
+            throws FsException {
         return switch (this) {
-            case WRITE -> new TreeWriter(vfs, who).run(dir, in, out) * Outcome.BYTES;
-            case VERIFY -> new TreeVerifier(vfs, who).run(dir, in, out) * Outcome.BYTES;
+            case WRITE -> new TreeWriter(vfs, who, names).run(dir, in, out) * Outcome.BYTES;
+            case VERIFY -> new TreeVerifier(vfs, who, names).run(dir, in, out) * Outcome.BYTES;
             case READ_FILES -> new NumberedFiles(vfs, who, in).read(out);
             case RECORD_FILES -> new NumberedFiles(vfs, who, in).record(out);
-            case SURVEY, READ, REMOVE -> walk(who, vfs, dir, in, out);
+            case SURVEY, READ, REMOVE -> walk(who, names, vfs, dir, in, out);
         };
     }
 
-    private int walk(Credentials who, Vfs vfs, long dir, MemorySegment in, MemorySegment out) throws FsException {
+    private int walk(Credentials who, CallerNames names, Vfs vfs, long dir, MemorySegment in, MemorySegment out)
+            throws FsException {
         WalkReply[] reply = new WalkReply[1];
-        try (TreeWalk walk = new TreeWalk(vfs, who, dir, WalkPlace.read(in), made -> {
+        try (TreeWalk walk = new TreeWalk(vfs, who, names, dir, WalkPlace.read(in), made -> {
             reply[0] = new WalkReply(out, made::placeBytes);
             return visitor(vfs, who, made, reply[0]);
         })) {

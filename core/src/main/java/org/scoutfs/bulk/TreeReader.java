@@ -61,6 +61,12 @@ final class TreeReader implements TreeWalk.Visitor {
         return reply.add(BulkEntry.failed(name, why.errno()));
     }
 
+    /** A survey stays in its file system, as du -x does; a copy would be incomplete. */
+    @Override
+    public TreeWalk.Taken mountPoint(byte[] name) {
+        return whole ? TreeWalk.Visitor.super.mountPoint(name) : TreeWalk.Taken.YES;
+    }
+
     private TreeWalk.Taken add(BulkEntry.Kind kind, byte[] name, FileStat stat) {
         try {
             List<Xattr> xattrs = whole ? xattrs(stat.ino()) : List.of();

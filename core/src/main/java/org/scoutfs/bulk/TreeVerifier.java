@@ -21,8 +21,8 @@ final class TreeVerifier extends Batch {
     private final KeptAttributes kept;
     private final MemorySegment piece = MemorySegment.ofArray(new byte[PIECE_BYTES]);
 
-    TreeVerifier(Vfs vfs, Credentials who) {
-        super(vfs, who);
+    TreeVerifier(Vfs vfs, Credentials who, CallerNames names) {
+        super(vfs, who, names);
         this.kept = new KeptAttributes(vfs, who);
     }
 

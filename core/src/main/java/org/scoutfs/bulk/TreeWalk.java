@@ -53,10 +53,16 @@ final class TreeWalk implements AutoCloseable {
 
         /** @param name empty: the directory that was entered last cannot be read */
         Taken failed(byte[] name, FsException why);
+
+        /** The caller has something mounted on this name, so the walk leaves it out. */
+        default Taken mountPoint(byte[] name) {
+            return failed(name, new FsException(Errno.EXDEV));
+        }
     }
 
     private final Vfs vfs;
     private final Credentials who;
+    private final CallerNames names;
     private final Visitor visitor;
     private final Deque<Frame> frames = new ArrayDeque<>();
     private final long root;
@@ -86,10 +92,17 @@ final class TreeWalk implements AutoCloseable {
     }
 
     /** @param place where it begins or goes on; what has gone since is left */
-    TreeWalk(Vfs vfs, Credentials who, long root, WalkPlace place, Function<TreeWalk, Visitor> visitor)
+    TreeWalk(
+            Vfs vfs,
+            Credentials who,
+            CallerNames names,
+            long root,
+            WalkPlace place,
+            Function<TreeWalk, Visitor> visitor)
             throws FsException {
         this.vfs = vfs;
         this.who = who;
+        this.names = names;
         this.root = root;
         this.visitor = visitor.apply(this);
         boolean begins = place.steps().size() == 1 && place.steps().getFirst().offset() == 0;
@@ -115,6 +128,7 @@ final class TreeWalk implements AutoCloseable {
             if (dir == 0) {
                 return 0;
             }
+            names.check(dir, step.name());
             Attributes found = vfs.lookup(who, dir, step.name());
             if (Modes.isDirectory(found.mode())) {
                 return found.ino();
@@ -275,6 +289,9 @@ final class TreeWalk implements AutoCloseable {
         }
 
         private Taken visit(byte[] name, Attributes found) {
+            if (names.isMountPoint(frame.ino, name)) {
+                return visitor.mountPoint(name);
+            }
             if (!Modes.isDirectory(found.mode())) {
                 return visitor.file(frame.ino, name, found);
             }

@@ -26,8 +26,8 @@ final class TreeWriter extends Batch {
 
     private final KeptAttributes kept;
 
-    TreeWriter(Vfs vfs, Credentials who) {
-        super(vfs, who);
+    TreeWriter(Vfs vfs, Credentials who, CallerNames names) {
+        super(vfs, who, names);
         this.kept = new KeptAttributes(vfs, who);
     }
 
@@ -212,12 +212,17 @@ final class TreeWriter extends Batch {
             int start = 0;
             for (int i = 0; i < path.length; i++) {
                 if (path[i] == '/') {
-                    way.enter(Arrays.copyOfRange(path, start, i));
+                    way.enter(checked(way, Arrays.copyOfRange(path, start, i)));
                     start = i + 1;
                 }
             }
-            return vfs.lookup(who, way.dir(), Arrays.copyOfRange(path, start, path.length));
+            return vfs.lookup(who, way.dir(), checked(way, Arrays.copyOfRange(path, start, path.length)));
         }
+    }
+
+    private byte[] checked(DirectoryStack way, byte[] name) throws FsException {
+        names.check(way.dir(), name);
+        return name;
     }
 
     /** As the kernel with fs.protected_hardlinks: EPERM for files of others that the caller could not change. */

@@ -24,6 +24,7 @@ record WalkPlace(List<Step> steps) {
         }
     }
 
+    /** EINVAL unless each name but an empty first one is a step down. */
     static WalkPlace read(MemorySegment from) throws FsException {
         List<Step> steps = new ArrayList<>();
         for (long at = 0; at < from.byteSize(); ) {
@@ -32,6 +33,9 @@ record WalkPlace(List<Step> steps) {
             }
             Step step = new Step(
                     Le.bytes(from, at + HEADER, Le.u16(from, at + 8)), Le.u64(from, at), Le.u16(from, at + 10) != 0);
+            if (!steps.isEmpty() || step.name.length > 0) {
+                CallerNames.checkForm(step.name);
+            }
             steps.add(step);
             at += step.bytes();
         }

@@ -2,6 +2,7 @@ package org.scoutfs.fuse.ioctl;
 
 import java.lang.foreign.MemorySegment;
 import org.scoutfs.bulk.BulkOrder;
+import org.scoutfs.bulk.CallerNames;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
@@ -14,7 +15,8 @@ final class BulkIoctls {
 
     /**
      * {@code in_ptr@0 in_bytes@8 out_ptr@16 out_bytes@24 order@32:u32 fd@36:u32}, the last one being the descriptor on
-     * which it is made: by it the place is known through which the caller reaches the volume, which may be read-only.
+     * which it is made: by it the place is known through which the caller reaches the volume, which may be read-only
+     * and have other mounts in it.
      *
      * @return bytes of the answer
      */
@@ -31,10 +33,13 @@ final class BulkIoctls {
         if (order.changes()) {
             c.descriptors().checkWritable(c.u32(36), c.ino());
         }
+        CallerNames names = c.isAdministrator()
+                ? CallerNames.UNCOVERED
+                : CallerNames.without(c.vfs(), c.descriptors().mountPoints(c.u32(36), c.ino()));
         MemorySegment in = MemorySegment.ofArray(new byte[(int) inBytes]);
         c.memory().read(c.u64(0), in);
         MemorySegment out = MemorySegment.ofArray(new byte[(int) outBytes]);
-        int used = order.run(c.vfs(), c.who(), c.ino(), in, out);
+        int used = order.run(c.vfs(), c.who(), names, c.ino(), in, out);
         c.memory().write(c.u64(16), out.asSlice(0, used));
         return used;
     }

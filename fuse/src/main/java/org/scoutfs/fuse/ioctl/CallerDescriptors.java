@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.ioctl;
 
+import java.util.List;
 import org.scoutfs.error.FsException;
 
 /** Descriptors of whoever waits for the answer to an ioctl. */
@@ -16,4 +17,22 @@ public interface CallerDescriptors {
      * EBADF if the descriptor does not lead to it.
      */
     default void checkWritable(long descriptor, long ino) throws FsException {}
+
+    /**
+     * Where something is mounted within the place through which this inode was opened, as paths from the root of the
+     * volume. EBADF if the descriptor does not lead to it.
+     */
+    default List<String> mountPoints(long descriptor, long ino) throws FsException {
+        return List.of();
+    }
+
+    /**
+     * Whether the caller has this inode open through a place that is not read-only, for ioctls that do not name their
+     * own descriptor. True if its descriptors cannot be seen.
+     *
+     * @param forWriting only descriptors count that are open for writing
+     */
+    default boolean hasWritable(long ino, boolean forWriting) {
+        return true;
+    }
 }

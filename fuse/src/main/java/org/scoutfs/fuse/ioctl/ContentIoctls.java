@@ -63,13 +63,25 @@ final class ContentIoctls {
                 .moveBlocks(
                         c.who(),
                         c.file(),
-                        () -> c.descriptors().ino(descriptor),
+                        () -> moveSource(c, descriptor),
                         c.u64(8),
                         c.u64(16),
                         c.u64(24),
                         c.u64(32),
                         c.u64(40));
         return 0;
+    }
+
+    /** Both files change, though neither has to be open for writing: EROFS if one is on a read-only bind mount. */
+    private static long moveSource(IoctlCall c, long descriptor) throws FsException {
+        long ino = c.descriptors().ino(descriptor);
+        if (!c.isAdministrator()) {
+            c.descriptors().checkWritable(descriptor, ino);
+            if (!c.file().writable() && !c.descriptors().hasWritable(c.ino(), false)) {
+                throw new FsException(Errno.EROFS);
+            }
+        }
+        return ino;
     }
 
     /** {@code offset@0 len@8 data_version@16 flags@24}. */

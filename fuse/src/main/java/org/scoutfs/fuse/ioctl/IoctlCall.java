@@ -148,9 +148,14 @@ public final class IoctlCall {
         }
     }
 
+    /** With CAP_SYS_ADMIN a caller can change its mounts, so they confine it to nothing. */
+    boolean isAdministrator() {
+        return who.capable(Capability.SYS_ADMIN);
+    }
+
     /** EPERM without CAP_SYS_ADMIN: for what looks at the caller's memory first; the doors judge again. */
     void requireAdministrator() throws FsException {
-        if (!who.capable(Capability.SYS_ADMIN)) {
+        if (!isAdministrator()) {
             throw new FsException(Errno.EPERM);
         }
     }

@@ -4,9 +4,11 @@ import java.lang.foreign.MemorySegment;
 import org.scoutfs.bulk.CallerChecks;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.file.Handles;
+import org.scoutfs.fuse.ioctl.CallerDescriptors;
 import org.scoutfs.fuse.ioctl.IoctlCall;
 import org.scoutfs.fuse.ioctl.IoctlCommand;
 import org.scoutfs.fuse.protocol.Request;
@@ -42,14 +44,15 @@ final class IoctlOperations {
         }
         // A copy: the reply may share the request's memory.
         byte[] argument = r.bytes(IoctlIn.SIZE, command.argumentBytes());
+        CallerDescriptors descriptors = new ProcessDescriptors(r.pid(), device);
         IoctlCall call = new IoctlCall(
                 session.vfs,
                 x.caller(),
-                file(x),
+                file(x, command, descriptors),
                 MemorySegment.ofArray(argument),
                 r.int64(IoctlIn.ARG),
                 new ProcessMemory(session, r.pid()),
-                new ProcessDescriptors(r.pid(), device));
+                descriptors);
         int result = command.run(call);
         MemorySegment reply = call.reply();
         x.reply().put32(IoctlOut.RESULT, result);
@@ -60,12 +63,16 @@ final class IoctlOperations {
     }
 
     /**
-     * Where the kernel opens files without asking it is not known for what the caller's is open: he gets what he might
-     * have it open for.
+     * Where the kernel opens files without asking the request does not say what the caller's is open for. It counts as
+     * writable if the caller may write the file and has it open for writing, which a read-only bind mount prevents.
      */
-    private OpenFile file(Exchange x) throws FsException {
+    private OpenFile file(Exchange x, IoctlCommand command, CallerDescriptors descriptors) throws FsException {
         long fh = x.request().int64(IoctlIn.FH);
-        int flags = fh == Handles.NONE && mayWrite(x) ? Modes.O_RDWR : 0;
+        boolean writable = fh == Handles.NONE
+                && !command.changesNothing()
+                && mayWrite(x)
+                && (x.caller().capable(Capability.SYS_ADMIN) || descriptors.hasWritable(x.ino(), true));
+        int flags = writable ? Modes.O_RDWR : 0;
         return session.files.of(x, fh, flags).file;
     }
 

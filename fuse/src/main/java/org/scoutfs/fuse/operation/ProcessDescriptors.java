@@ -2,15 +2,20 @@ package org.scoutfs.fuse.operation;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.ioctl.CallerDescriptors;
 import org.scoutfs.fuse.mount.MountFlag;
 import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
@@ -19,6 +24,8 @@ import org.scoutfs.libc.OpenFlags;
  * time, as it may during the system call itself.
  */
 final class ProcessDescriptors implements CallerDescriptors {
+    /** The inode of a descriptor before Linux 5.14. */
+    private static final long NOT_SHOWN = 0;
 
     private final int tid;
     private final String device;
@@ -32,14 +39,25 @@ final class ProcessDescriptors implements CallerDescriptors {
         this.device = device;
     }
 
-    @Override
-    public long ino(long descriptor) throws FsException {
+    private Shown opened(long descriptor) throws FsException {
         if (tid == 0 || descriptor < 0 || descriptor > Integer.MAX_VALUE) {
             throw new FsException(Errno.EBADF);
         }
         Shown shown = read((int) descriptor);
         if ((shown.flags & OpenFlags.O_PATH) != 0) {
             throw new FsException(Errno.EBADF);
+        }
+        return shown;
+    }
+
+    @Override
+    public long ino(long descriptor) throws FsException {
+        Shown shown = opened(descriptor);
+        if (shown.ino == NOT_SHOWN) {
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "/proc/" + tid + "/fdinfo/" + descriptor
+                            + " does not tell the inode, which needs Linux 5.14 or newer");
         }
         if (!isThis(place(shown.mountId))) {
             throw new FsException(Errno.EXDEV);
@@ -52,27 +70,75 @@ final class ProcessDescriptors implements CallerDescriptors {
         if (ino(descriptor) != ino) {
             throw new FsException(Errno.EBADF);
         }
-        MountTable.Entry place = place(read((int) descriptor).mountId);
-        if (!isThis(place) || Objects.requireNonNull(place).has(MountFlag.READ_ONLY)) {
+        Shown shown = read((int) descriptor);
+        if (shown.ino != ino || !isOnWritablePlace(shown)) {
             throw new FsException(Errno.EROFS);
         }
     }
 
-    private record Shown(int flags, int mountId, long ino) {}
+    @Override
+    public List<String> mountPoints(long descriptor, long ino) throws FsException {
+        Shown shown = opened(descriptor);
+        if (!shown.mayBe(ino)) {
+            throw new FsException(Errno.EBADF);
+        }
+        MountTable table = tableWith(shown.mountId);
+        MountTable.Entry place = table == null ? null : table.withId(shown.mountId);
+        if (table == null || place == null || !isThis(place)) {
+            throw new FsException(Errno.EXDEV);
+        }
+        return table.entries().stream()
+                .filter(entry ->
+                        entry.parentId() == place.id() && !entry.mountPoint().equals(place.mountPoint()))
+                .map(entry -> place.root() + "/" + NameText.of(place.directory().relativize(entry.directory())))
+                .toList();
+    }
+
+    @Override
+    public boolean hasWritable(long ino, boolean forWriting) {
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc", Integer.toString(tid), "fdinfo"))) {
+            for (Path file : open) {
+                if (isWritable(Integer.parseInt(file.getFileName().toString()), ino, forWriting)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | DirectoryIteratorException e) {
+            // The caller is outside of this pid namespace, or this daemon may not inspect it.
+            return true;
+        }
+    }
+
+    private boolean isWritable(int descriptor, long ino, boolean forWriting) {
+        try {
+            Shown shown = read(descriptor);
+            return shown.mayBe(ino) && (!forWriting || Modes.isWritable(shown.flags)) && isOnWritablePlace(shown);
+        } catch (FsException e) {
+            // closed meanwhile
+            return false;
+        }
+    }
+
+    private boolean isOnWritablePlace(Shown shown) {
+        MountTable.Entry place = place(shown.mountId);
+        return isThis(place) && !Objects.requireNonNull(place).has(MountFlag.READ_ONLY);
+    }
+
+    private record Shown(int flags, int mountId, long ino) {
+        boolean mayBe(long wanted) {
+            return ino == wanted || ino == NOT_SHOWN;
+        }
+    }
 
     private Shown read(int descriptor) throws FsException {
         Path file = Path.of("/proc", Integer.toString(tid), "fdinfo", Integer.toString(descriptor));
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
             String ino = value(text, "ino");
-            if (ino.isEmpty()) {
-                throw new FsException(
-                        Errno.EOPNOTSUPP, file + " does not tell the inode, which needs Linux 5.14 or newer");
-            }
             return new Shown(
                     Integer.parseInt(value(text, "flags"), 8),
                     Integer.parseInt(value(text, "mnt_id")),
-                    Long.parseUnsignedLong(ino));
+                    ino.isEmpty() ? NOT_SHOWN : Long.parseUnsignedLong(ino));
         } catch (IOException e) {
             throw new FsException(Errno.EBADF, "no descriptor " + descriptor, e);
         } catch (NumberFormatException e) {
@@ -89,11 +155,16 @@ final class ProcessDescriptors implements CallerDescriptors {
         return "";
     }
 
-    /** The caller may have another mount namespace than we have, or a root from which not all mounts are seen. */
     private MountTable.@Nullable Entry place(int mountId) {
+        MountTable table = tableWith(mountId);
+        return table == null ? null : table.withId(mountId);
+    }
+
+    /** The caller may have another mount namespace than we have, or a root from which not all mounts are seen. */
+    private @Nullable MountTable tableWith(int mountId) {
         try {
-            MountTable.Entry entry = MountTable.ofThread(tid).withId(mountId);
-            return entry != null ? entry : MountTable.read().withId(mountId);
+            MountTable callers = MountTable.ofThread(tid);
+            return callers.withId(mountId) != null ? callers : MountTable.read();
         } catch (IOException e) {
             return null;
         }

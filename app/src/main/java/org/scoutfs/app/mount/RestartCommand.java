@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.Failures;
 import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.common.progress.WaitLine;
 import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
@@ -88,19 +89,13 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
     }
 
     private void tellLeftOut(List<RunningDaemon> daemons) throws IOException {
-        Set<DeviceNumber> told = new HashSet<>();
-        for (RunningDaemon daemon : daemons) {
-            MountTable.Entry entry = at(daemon.directory());
-            if (entry != null) {
-                told.add(entry.number());
-            }
-        }
+        Set<DeviceNumber> seen = new HashSet<>();
         for (MountTable.Entry entry : LocalMounts.all()) {
-            if (told.add(entry.number())) {
+            if (seen.add(entry.number()) && owner(entry, daemons) == null) {
                 err().println("scoutfs restart: '" + NameText.of(entry.directory()) + "' is left out: it " + NO_DAEMON);
             }
         }
-        if (told.isEmpty() && daemons.isEmpty()) {
+        if (seen.isEmpty() && daemons.isEmpty()) {
             out().println("no scoutfs volume is mounted");
         }
     }
@@ -128,13 +123,19 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
                     Errno.EINVAL,
                     "no scoutfs volume is mounted on " + name + "; 'scoutfs mounts' shows where they are");
         }
-        for (RunningDaemon daemon : ours()) {
-            MountTable.Entry own = at(daemon.directory());
-            if (own != null && own.number().equals(entry.number())) {
-                return daemon;
-            }
+        RunningDaemon daemon = owner(entry, ours());
+        if (daemon == null) {
+            throw new FsException(Errno.EPERM, name + " " + NO_DAEMON);
         }
-        throw new FsException(Errno.EPERM, name + " " + NO_DAEMON);
+        return daemon;
+    }
+
+    private static @Nullable RunningDaemon owner(MountTable.Entry entry, List<RunningDaemon> daemons) {
+        ProcessHandle owner = MountOwner.of(entry);
+        return daemons.stream()
+                .filter(daemon -> owner != null && daemon.pid() == owner.pid())
+                .findFirst()
+                .orElse(null);
     }
 
     private static MountTable.@Nullable Entry at(Path directory) throws IOException {

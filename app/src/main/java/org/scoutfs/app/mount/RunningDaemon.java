@@ -1,8 +1,8 @@
 package org.scoutfs.app.mount;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.common.ProcessText;
+import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.MountCalls;
@@ -108,27 +109,19 @@ record RunningDaemon(long pid, List<String> words) {
     }
 
     private LedgerFile openLedger() throws FsException, IOException {
-        try (DirectoryStream<Path> open = Files.newDirectoryStream(proc("fd"))) {
-            for (Path link : open) {
-                int fd =
-                        isLedger(link) ? Descriptors.open(link.toString(), OpenFlags.O_RDWR | OpenFlags.O_CLOEXEC) : -1;
-                if (fd >= 0) {
-                    return LedgerFile.of(fd);
-                }
-            }
-        }
-        throw new FsException(
-                Errno.EOPNOTSUPP,
-                "its daemon is of a release that cannot hand over, or its log says why it ends with the mount: unmount"
-                        + " and mount again");
-    }
-
-    private static boolean isLedger(Path link) {
         try {
-            return Files.readSymbolicLink(link).toString().equals(LedgerFile.LINK);
-        } catch (IOException e) {
-            // It was closed this moment.
-            return false;
+            int fd = Descriptors.open(MountOwner.ledger(pid).toString(), OpenFlags.O_RDWR | OpenFlags.O_CLOEXEC);
+            if (fd < 0) {
+                throw new IOException(
+                        "its ledger cannot be opened: " + Errno.of(-fd).text());
+            }
+            return LedgerFile.of(fd);
+        } catch (NoSuchFileException e) {
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "its daemon is of a release that cannot hand over, or its log says why it ends with the mount:"
+                            + " unmount and mount again",
+                    e);
         }
     }
 

@@ -14,6 +14,7 @@ import org.scoutfs.common.ProcessText;
 import org.scoutfs.common.mounts.DeadMounts;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.FuseConnection;
@@ -82,7 +83,7 @@ public final class Unmount {
             return;
         }
         FuseConnection connection = FuseConnection.of(entry);
-        DaemonEnd end = new DaemonEnd(LocalMounts.daemonOf(directory), name(), connection, tell);
+        DaemonEnd end = new DaemonEnd(MountOwner.of(entry), name(), connection, tell);
         run(command(), end, connection);
         // The daemon goes on to serve the other places.
         if (!isMountedElsewhere(connection)) {

@@ -1,5 +1,6 @@
 package org.scoutfs.app.top;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,17 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
 import org.scoutfs.common.mounts.ClusterActivity;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -181,17 +186,32 @@ public final class TopCommand extends WatchCommand {
                 .toList();
     }
 
-    /** Compared as text: the mount itself might not answer. */
     private List<MountFacts> chosen(List<MountFacts> mounts) {
         if (mountPoint == null) {
             return mounts;
         }
-        String wanted = NameText.of(mountPoint.toAbsolutePath().normalize());
-        List<MountFacts> found = mounts.stream()
-                .filter(mount -> mount.mountPoint().equals(wanted) || idents.contains(mount.ident()))
-                .toList();
-        found.forEach(mount -> idents.add(mount.ident()));
-        return found;
+        if (mounts.stream().noneMatch(mount -> idents.contains(mount.ident()))) {
+            mounts.stream().filter(isAt(mountPoint)).forEach(mount -> idents.add(mount.ident()));
+        }
+        return mounts.stream().filter(mount -> idents.contains(mount.ident())).toList();
+    }
+
+    /** Without asking the mount, which might not answer. Compared as text where its daemon cannot be seen. */
+    private static Predicate<MountFacts> isAt(Path directory) {
+        Path real;
+        MountTable.Entry entry;
+        try {
+            real = LocalMounts.real(directory);
+            entry = LocalMounts.at(real);
+        } catch (IOException e) {
+            real = directory.toAbsolutePath().normalize();
+            entry = null;
+        }
+        ProcessHandle daemon = entry == null ? null : MountOwner.of(entry);
+        String wanted = NameText.of(real);
+        return daemon == null
+                ? mount -> mount.mountPoint().equals(wanted)
+                : mount -> mount.get("pid").equals(Long.toString(daemon.pid()));
     }
 
     private FsException nothing(List<MountFacts> all) {

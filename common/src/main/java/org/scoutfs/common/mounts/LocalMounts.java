@@ -8,9 +8,11 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.ProcessText;
 import org.scoutfs.fuse.mount.MountTable;
@@ -23,6 +25,13 @@ public final class LocalMounts {
     private static final String DAEMON = ".app.mount.MountDaemon";
 
     private static final String COMMAND = ".scoutfs.app.Main";
+
+    /** As many symbolic links as Linux follows in one path. */
+    private static final int MAX_LINKS = 40;
+
+    /** The oldest first. */
+    static final Comparator<ProcessHandle> BY_START =
+            Comparator.comparing(process -> process.info().startInstant().orElse(Instant.MAX));
 
     private LocalMounts() {}
 
@@ -49,19 +58,54 @@ public final class LocalMounts {
 
     /**
      * The daemon that serves a directory, found by its command line: the last two words of it are the data device and
-     * the directory. Null if there is none that this user may see.
+     * the directory. Null if there is none that this user may see. For a mount that is in the table {@link MountOwner}
+     * is exact.
      */
     public static @Nullable ProcessHandle daemonOf(Path directory) {
-        return find(process -> isDaemonOf(process, directory));
+        return find(process -> isDaemonOf(process, directory) && seesTheSame(process, directory));
+    }
+
+    /** False for a process in a mount namespace that has another volume there. */
+    private static boolean seesTheSame(ProcessHandle process, Path directory) {
+        try {
+            return devicesAt(MountTable.ofThread((int) process.pid()), directory)
+                    .equals(devicesAt(MountTable.read(), directory));
+        } catch (IOException e) {
+            // It has just ended.
+            return false;
+        }
+    }
+
+    private static Set<String> devicesAt(MountTable table, Path directory) {
+        return in(table).stream()
+                .filter(entry -> entry.directory().equals(directory))
+                .map(MountTable.Entry::device)
+                .collect(Collectors.toSet());
+    }
+
+    /** All daemons that this user may see, in all mount namespaces. */
+    static Stream<ProcessHandle> daemons() {
+        return ProcessHandle.allProcesses().filter(process -> serves(ProcessText.commandLine(process.pid())));
+    }
+
+    /** Whether a daemon was given the data device of a mount, and a directory on which it sees that mount. */
+    static boolean wasStartedFor(ProcessHandle daemon, MountTable.Entry mount) {
+        List<String> words = ProcessText.commandLine(daemon.pid());
+        Path directory = words.size() > 2 ? realPath(daemon, words.getLast()) : null;
+        try {
+            return directory != null
+                    && devicesAt(MountTable.ofThread((int) daemon.pid()), directory)
+                            .contains(mount.device())
+                    && Objects.equals(realPath(daemon, words.get(words.size() - 2)), realPath(daemon, mount.source()));
+        } catch (IOException e) {
+            // It has just ended.
+            return false;
+        }
     }
 
     /** The oldest: a successor that waits for the mount has the same command line. */
     private static @Nullable ProcessHandle find(Predicate<ProcessHandle> wanted) {
-        return ProcessHandle.allProcesses()
-                .filter(wanted)
-                .min(Comparator.comparing(
-                        process -> process.info().startInstant().orElse(Instant.MAX)))
-                .orElse(null);
+        return ProcessHandle.allProcesses().filter(wanted).min(BY_START).orElse(null);
     }
 
     /**
@@ -137,21 +181,30 @@ public final class LocalMounts {
         }
     }
 
-    /** Without symbolic links; the last name is not looked into, as it may be a mount whose daemon hangs. */
+    /**
+     * Without symbolic links. The last name is not looked into and need not exist, as it may be a mount whose daemon
+     * hangs; the same holds for the last name of a link's target.
+     */
     public static Path real(Path path) throws IOException {
-        Path whole = path.toAbsolutePath().normalize();
-        Path parent = whole.getParent();
-        if (parent == null) {
-            return whole;
+        Path next = path.toAbsolutePath();
+        for (int links = 0; links <= MAX_LINKS; links++) {
+            while (next.endsWith(".")) {
+                next = Objects.requireNonNull(next.getParent());
+            }
+            Path parent = next.getParent();
+            if (parent == null) {
+                return next;
+            }
+            // Only now may '..' go: it leads up from where a link before it leads.
+            Path found = parent.toRealPath().resolve(next.getFileName()).normalize();
+            try {
+                // Asking for attributes would ask the daemon; the kernel knows by itself that a mounted directory is no
+                // link. The target goes through text, which drops a slash at its end.
+                next = found.resolveSibling(NameText.path(NameText.of(Files.readSymbolicLink(found))));
+            } catch (FileSystemException e) {
+                return found;
+            }
         }
-        Path found = parent.toRealPath().resolve(whole.getFileName());
-        try {
-            // Asking for attributes would ask the daemon; the kernel knows by itself that a mounted directory is no
-            // link.
-            Files.readSymbolicLink(found);
-        } catch (FileSystemException e) {
-            return found;
-        }
-        return found.toRealPath();
+        throw new FileSystemException(NameText.of(path), null, "too many levels of symbolic links");
     }
 }

@@ -38,7 +38,8 @@ public record MountedDevices(String fsid, Path metaDevice, Path dataDevice) {
             MountTable table = MountTable.read();
             for (MountFacts mount : here) {
                 if (mount.rid().equals(rid)) {
-                    MountTable.Entry entry = table.at(NameText.path(mount.mountPoint()));
+                    // Not by the daemon's own mount point: another volume may be mounted there by now.
+                    MountTable.Entry entry = table.around(directory.toRealPath());
                     if (entry == null || !LocalMounts.isOurs(entry)) {
                         throw new FsException(Errno.ENOENT, "'" + mount.mountPoint() + "' is not mounted any more");
                     }

@@ -1,15 +1,36 @@
 package org.scoutfs.common.mounts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 
 class LocalMountsTest {
+    @Test
+    void realPathsAreThoseOfTheKernel(@TempDir Path temporary) throws IOException {
+        Path dir = temporary.toRealPath();
+        Path mount = Files.createDirectories(dir.resolve("a/mnt"));
+        Files.createSymbolicLink(dir.resolve("link"), Path.of("a/mnt"));
+        Files.createSymbolicLink(dir.resolve("second"), dir.resolve("link"));
+        Files.createSymbolicLink(dir.resolve("loop"), Path.of("loop"));
+
+        for (String way : List.of("a/mnt", "a/mnt/.", "link", "second/.", "link/../mnt")) {
+            assertThat(LocalMounts.real(dir.resolve(way))).as(way).isEqualTo(mount);
+        }
+        assertThat(LocalMounts.real(dir.resolve("link/.."))).isEqualTo(dir.resolve("a"));
+        assertThat(LocalMounts.real(dir.resolve("missing"))).isEqualTo(dir.resolve("missing"));
+        assertThat(LocalMounts.real(Path.of("/."))).isEqualTo(Path.of("/"));
+        assertThatThrownBy(() -> LocalMounts.real(dir.resolve("loop"))).hasMessageContaining("symbolic links");
+    }
+
     @Test
     void findsOurTypesAmongOthers() {
         String table = """

@@ -131,13 +131,35 @@ public final class MountTable {
     Entry at(String mountPoint) {
         Entry found = null;
         for (Entry entry : entries) {
-            // Newer kernels do not list them in the order in which they were mounted: one that lies on another has it
-            // as its parent.
-            if (entry.mountPoint.equals(mountPoint) && (found == null || found.parentId != entry.id)) {
+            if (entry.mountPoint.equals(mountPoint) && !isHidden(entry)) {
                 found = entry;
             }
         }
         return found;
+    }
+
+    /**
+     * Whether its path leads to another mount: one that lies on it, or on a directory above it. Parents say that, not
+     * the order: newer kernels do not list mounts in the order in which they were made.
+     */
+    private boolean isHidden(Entry entry) {
+        if (entries.stream()
+                .anyMatch(other -> other.parentId == entry.id
+                        && other.id != entry.id
+                        && other.mountPoint.equals(entry.mountPoint))) {
+            return true;
+        }
+        // Bounded: the first mount is its own parent, and a table that was read amid changes may have a cycle.
+        Entry step = entry;
+        for (int depth = 0; step != null && step.parentId != step.id && depth < entries.size(); depth++) {
+            for (Entry other : entries) {
+                if (other.parentId == step.parentId && step.mountPoint.startsWith(other.mountPoint + "/")) {
+                    return true;
+                }
+            }
+            step = withId(step.parentId);
+        }
+        return false;
     }
 
     /** The mount in which something lies whose path is absolute and without symbolic links. */

@@ -63,6 +63,32 @@ class MountTableTest {
     }
 
     @Test
+    void theTopOfThreeCountsInAnyOrder() {
+        MountTable table = table(
+                "42 41 0:42 / /mnt rw - fuse.scoutfs top rw",
+                "41 40 0:41 / /mnt rw - fuse.scoutfs middle rw",
+                "40 30 0:40 / /mnt rw - fuse.scoutfs bottom rw");
+
+        assertThat(table.at(Path.of("/mnt")).source()).isEqualTo("top");
+    }
+
+    @Test
+    void mountUnderAMountOnADirectoryAboveIsNotSeen() {
+        MountTable table = table(
+                "30 30 8:1 / / rw - ext4 root rw",
+                "43 42 0:43 / /a/b rw - fuse.scoutfs seen rw",
+                "40 30 0:40 / /a/b rw - fuse.scoutfs hidden rw",
+                "41 40 0:41 / /a/b/c rw - fuse.scoutfs within rw",
+                "42 30 0:42 / /a rw - tmpfs cover rw",
+                "44 30 0:44 / /ab rw - tmpfs beside rw");
+
+        assertThat(table.at(Path.of("/a/b")).source()).isEqualTo("seen");
+        assertThat(table.at(Path.of("/a/b/c"))).isNull();
+        assertThat(table.at(Path.of("/ab")).source()).isEqualTo("beside");
+        assertThat(table.at(Path.of("/")).source()).isEqualTo("root");
+    }
+
+    @Test
     void whatHasAnotherFormIsLeftOut() {
         assertThat(table("", "garbage", "1 2 3").entries()).isEmpty();
     }

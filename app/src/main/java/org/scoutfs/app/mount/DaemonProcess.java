@@ -41,6 +41,7 @@ final class DaemonProcess {
                 return;
             }
             MountCaller.watch(new FileInputStream(FileDescriptor.in), () -> System.exit(1));
+            DaemonScope.enter();
             daemon.run(newLedger(), line -> {
                 leaveSession();
                 pipe.println(DaemonLauncher.READY + line);

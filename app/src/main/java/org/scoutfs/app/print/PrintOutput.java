@@ -55,6 +55,32 @@ final class PrintOutput {
         out.flush();
     }
 
+    /** The runs of an allocator list, wrapped as spec/interfaces/print.md#long-lists says. */
+    final class RunList {
+        private static final String TITLE = "  exts: ";
+        private static final String NEXT_LINE = "\n        ";
+        private static final int FULL_COLUMNS = 72;
+
+        private int column = TITLE.length();
+
+        RunList() throws IOException {
+            text(TITLE);
+        }
+
+        void add(String run) throws IOException {
+            if (column >= FULL_COLUMNS) {
+                text(NEXT_LINE);
+                column = NEXT_LINE.length();
+            }
+            text(run);
+            column += run.length();
+        }
+
+        void end() throws IOException {
+            text("\n");
+        }
+    }
+
     /**
      * A list of {@code pair}s behind a title, wrapped as the reference does: the first word of a further line is not
      * counted.

@@ -232,7 +232,7 @@ public final class VolumePrinter {
 
     /** Entries that follow each other both in the array and in number are shown as one run. */
     private void printRuns(MemorySegment block, int start, int nr) throws IOException {
-        PrintOutput.WrappedList list = out.new WrappedList("  exts: ", "        ");
+        PrintOutput.RunList list = out.new RunList();
         int i = 0;
         while (i < nr) {
             long first = AllocListBlock.blkno(block, 0, start + i);

@@ -37,7 +37,7 @@ final class LockRecovery {
      * A mount's next locks; none means that it has no more.
      *
      * @return whether it has recovered
-     * @throws FsException EINVAL if it was not asked; close the connection
+     * @throws FsException EINVAL if it was not asked, EIO if a lock has an impossible seq; close the connection
      */
     boolean response(long rid, LockRecover response) throws FsException {
         if (!recovery.isPending(rid, RecoveryTracker.Step.LOCKS)) {
@@ -49,7 +49,7 @@ final class LockRecovery {
             return true;
         }
         for (LockMessage lock : held) {
-            volume.raiseSeq(lock.writeSeq());
+            volume.raiseReportedSeq(rid, "write_seq", lock.writeSeq());
         }
         locks.recover(rid, held);
         ask(rid, held.getLast().key().increment());

@@ -159,7 +159,7 @@ final class LogTreesService {
 
     private LogTrees store(LogTrees stored, LogTrees update) throws FsException {
         // An earlier server may have given these seqs with locks that are not recovered yet, or never will be (R64).
-        volume.raiseSeq(update.maxItemSeq());
+        volume.raiseReportedSeq(update.rid(), "max_item_seq", update.maxItemSeq());
         items.logTrees.dirty(stored.key());
         LogTrees.Builder next = stored.toBuilder()
                 .metaAvail(update.metaAvail())

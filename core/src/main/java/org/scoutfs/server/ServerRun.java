@@ -2,6 +2,7 @@ package org.scoutfs.server;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
@@ -135,17 +136,30 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
     private void readMounts() throws FsException {
         ServerContext context = services.context();
         context.changes().look(() -> {
-            for (LogTrees trees : context.items().allLogTrees()) {
-                volume.raiseSeq(trees.maxItemSeq());
-            }
             ItemTable.Entry<MountedClient> client =
                     context.items().mountedClients.first();
             while (client != null) {
                 recovery.prepare(client.key().first(), client.value().addr());
                 client = context.items().mountedClients.after(client);
             }
+            for (LogTrees trees : context.items().allLogTrees()) {
+                followStoredSeq(trees);
+            }
             return true;
         });
+    }
+
+    /**
+     * Stored items may have this seq, however far ahead it is, and new ones must get greater ones. Only from 2^63 on is
+     * that refused: numbers could wrap around, and then every change would lose against older items.
+     */
+    private void followStoredSeq(LogTrees trees) throws CorruptionException {
+        long stored = trees.maxItemSeq();
+        if (stored < 0 && volume.seq() >= 0) {
+            throw new CorruptionException("log trees item " + trees.key() + " has max_item_seq "
+                    + Long.toUnsignedString(stored) + ", but the volume is at seq " + volume.seq());
+        }
+        volume.raiseSeq(stored);
     }
 
     /** Called once, from no thread of this run. Nothing is written any more on return. */

@@ -48,6 +48,12 @@ import org.scoutfs.format.SuperBlock;
  * in a commit can be allocated in it.
  */
 final class ServerVolume implements ServerCommit.Target {
+    /**
+     * How far an earlier server can have counted beyond its last commit: a million lock grants a second for twelve days
+     * without any commit.
+     */
+    private static final long MAX_SEQ_LEAD = 1L << 40;
+
     private static final System.Logger LOG = System.getLogger(ServerVolume.class.getName());
 
     /**
@@ -163,6 +169,24 @@ final class ServerVolume implements ServerCommit.Target {
     /** Numbers up to {@code used} are in use (race R64). Any thread. */
     void raiseSeq(long used) {
         seq.accumulateAndGet(used, (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
+    }
+
+    /**
+     * As {@link #raiseSeq}, for a number that a mount reports. Any thread.
+     *
+     * @param field names the number for the error
+     * @throws FsException EIO if no earlier server can have given it out
+     */
+    void raiseReportedSeq(long rid, String field, long used) throws FsException {
+        long now = seq();
+        if (Long.compareUnsigned(used, now) > 0 && Long.compareUnsigned(used - now, MAX_SEQ_LEAD) > 0) {
+            throw new FsException(
+                    Errno.EIO,
+                    ("mount %016x reports %s %s, but the volume is at seq %s: no leader has given that number out."
+                                    + " Unmount the volume on that host, and check its memory and software")
+                            .formatted(rid, field, Long.toUnsignedString(used), Long.toUnsignedString(now)));
+        }
+        raiseSeq(used);
     }
 
     /** Sets the number of mounts that space is kept for. Any thread. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.AllocListHead;
@@ -69,6 +71,26 @@ class LogTreesServiceTest {
                     RID, mount.write().toBuilder().maxItemSeq(writeSeq).build());
 
             assertThat(mount.get().getTransSeq()).isGreaterThan(writeSeq);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 41, Long.MAX_VALUE, Long.MIN_VALUE, -1})
+    void commitWithASeqThatNoServerGaveOutIsRefused(long absurd) throws Exception {
+        try (ServerRig rig = ServerRig.create(1);
+                TestMount mount = rig.mount(RID)) {
+            long open = mount.get().getTransSeq();
+            mount.put(Keys.inode(1024), new byte[100]);
+            LogTrees written = mount.write();
+
+            assertThatThrownBy(() -> rig.logTrees.commit(
+                            RID, written.toBuilder().maxItemSeq(absurd).build()))
+                    .hasFieldOrPropertyWithValue("errno", Errno.EIO)
+                    .hasMessageContaining("max_item_seq " + Long.toUnsignedString(absurd));
+
+            assertThat(rig.volume.seq()).isEqualTo(open);
+            rig.logTrees.commit(RID, written.toBuilder().maxItemSeq(1L << 40).build());
+            assertThat(mount.get().getTransSeq()).isEqualTo((1L << 40) + 1);
         }
     }
 

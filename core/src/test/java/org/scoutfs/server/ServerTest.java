@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.check.CheckedMetadata;
 import org.scoutfs.device.FaultDisk;
 import org.scoutfs.error.Errno;
@@ -231,6 +233,59 @@ class ServerTest {
             assertThat(wanted.grant().newMode()).isEqualTo(LockMode.READ.number());
             assertThat(OpenInoMap.of(map.payload()).bits()[0]).isEqualTo(0xa);
             assertThat(stage.check().withoutLeaks().mounts).containsExactlyInAnyOrder(0xaL, 0xbL);
+        }
+    }
+
+    @Test
+    void recoveredLockWithASeqThatNoServerGaveOutIsRefused() throws Exception {
+        try (ServerStage stage = new ServerStage(1)) {
+            ServerStage.Leader old = stage.leader(1);
+            old.start(1);
+            ServerClientStub a = stage.client(0xa, true);
+            a.call(Command.GET_ROOTS);
+            a.held.put(LOCK, new LockMessage(LOCK, -2, LockMode.WRITE, LockMode.WRITE));
+            old.die();
+
+            ServerStage.Leader next = stage.leader(2);
+            assertThat(next.start(2)).isEqualTo(State.UP);
+            stage.advanceSeconds(31);
+
+            assertThat(a.log).contains("recover 1");
+            assertThat(next.services().context().volume().seq()).isBetween(1L, 100L);
+            assertThat(next.fenceLog).singleElement().asString().contains(" a ");
+        }
+    }
+
+    /** The kernel module's server stores what it is sent. */
+    @ParameterizedTest
+    @CsvSource({"4611686018427387904, true", "-2, false"})
+    void storedSeqIsFollowedUnlessNumbersCouldWrap(long stored, boolean followed) throws Exception {
+        try (ServerStage stage = new ServerStage(1)) {
+            ServerStage.Leader old = stage.leader(1);
+            old.start(1);
+            ServerClientStub a = stage.client(0xa, true);
+            LogTrees open = a.getLogTrees();
+            ServerContext context = old.services().context();
+            stage.simulation.run(() -> context.changes().commit(() -> {
+                context.items().logTrees.dirty(open.key());
+                context.items()
+                        .logTrees
+                        .update(open.key(), open.toBuilder().maxItemSeq(stored).build());
+                return true;
+            }));
+            old.die();
+
+            ServerStage.Leader next = stage.leader(2);
+            assertThat(next.start(2)).isEqualTo(State.UP);
+            stage.advanceSeconds(5);
+
+            assertThat(next.services().context().volume().seq() == stored).isEqualTo(followed);
+            if (followed) {
+                a.call(Command.ALLOC_INODES, Payloads.ofU64(1));
+            } else {
+                assertThat(a.error(Command.ALLOC_INODES, Payloads.ofU64(1))).isEqualTo(Errno.EIO);
+            }
+            a.call(Command.GET_ROOTS);
         }
     }
 

@@ -11,6 +11,7 @@ import org.scoutfs.format.BlockHeader;
 import org.scoutfs.format.Magic;
 import org.scoutfs.format.QuorumBlock;
 import org.scoutfs.format.QuorumBlockEvent;
+import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.SuperBlockCheck;
 import org.scoutfs.format.VolumeLayout;
@@ -45,6 +46,9 @@ final class FixedBlocksCheck {
                 return null;
             }
             SuperBlockCheck.slotProblems(superBlock, copy).forEach(report::found);
+            if (superBlock.quorumConfig().hasOnlyIpv6()) {
+                report.warning("%s", QuorumConfig.ONLY_IPV6);
+            }
             knownBits("metadata", superBlock);
             knownBits("data", copy);
             quorumBlocks(arena, superBlock);

@@ -24,6 +24,10 @@ public record QuorumConfig(long version, List<InetAddr> slots) {
     /** No slot present, version 0: all zero. */
     public static final QuorumConfig EMPTY = new QuorumConfig(0, Collections.nCopies(SLOTS, InetAddr.NONE));
 
+    /** What users are told if {@link #hasOnlyIpv6}. */
+    public static final String ONLY_IPV6 = "the slots of the quorum have IPv6 addresses, and only IPv4 is supported:"
+            + " unmount the volume everywhere, then give it IPv4 slots with 'scoutfs change-quorum-config'";
+
     private static final int VERSION = 0;
     private static final int SLOT = 8;
 
@@ -62,6 +66,11 @@ public record QuorumConfig(long version, List<InetAddr> slots) {
     /** Whether slot {@code nr}, 0..14, takes part in the quorum. */
     public boolean isPresent(int nr) {
         return slots.get(nr).isPresent();
+    }
+
+    /** Whether no slot is present because those that were configured have IPv6 addresses. */
+    public boolean hasOnlyIpv6() {
+        return countPresent() == 0 && slots.stream().anyMatch(slot -> slot.family() == InetAddr.FAMILY_IPV6);
     }
 
     /** Number of present slots. */
@@ -103,7 +112,7 @@ public record QuorumConfig(long version, List<InetAddr> slots) {
             }
         }
         if (seen.isEmpty()) {
-            problems.add("no quorum slot is configured");
+            problems.add(hasOnlyIpv6() ? ONLY_IPV6 : "no quorum slot is configured");
         }
         return problems;
     }

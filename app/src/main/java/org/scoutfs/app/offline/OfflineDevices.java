@@ -22,6 +22,7 @@ import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.Keys;
 import org.scoutfs.format.LogTrees;
 import org.scoutfs.format.QuorumBlock;
@@ -147,7 +148,9 @@ final class OfflineDevices {
                 MetaDevice device = new MetaDevice(meta, host, 1)) {
             QuorumBlockFile quorum = new QuorumBlockFile(device, superBlock.fsid());
             for (int slot = 0; slot < VolumeLayout.QUORUM_SLOTS; slot++) {
-                if (superBlock.quorumConfig().isPresent(slot)) {
+                // Hosts with other software may use a slot that has an IPv6 address.
+                if (superBlock.quorumConfig().isPresent(slot)
+                        || superBlock.quorumConfig().slot(slot).family() == InetAddr.FAMILY_IPV6) {
                     QuorumBlock block = quorum.read(slot);
                     if (block.isInUse()) {
                         lines.add("mount in quorum slot " + slot + " could still be running.");

@@ -177,6 +177,9 @@ public final class VolumePrinter {
                 out.format("    quorum slot %2d: %s:%d%n", slot, addr.dotted(), addr.port());
             }
         }
+        if (quorum.hasOnlyIpv6()) {
+            out.format("    (%s)%n", QuorumConfig.ONLY_IPV6);
+        }
     }
 
     private void printRoot(String name, BtreeRoot root) throws IOException {

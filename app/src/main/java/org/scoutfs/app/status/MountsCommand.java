@@ -112,13 +112,13 @@ public final class MountsCommand extends ListingCommand {
     protected void list(Output out) throws FsException {
         List<MountFacts> mounts = VolumeState.mounts();
         mounts.stream().filter(mount -> !mount.isUp()).forEach(mount -> err().println(silent(mount)));
-        for (VolumeState volume : VolumeState.find(meta, mounts)) {
+        VolumeState.forEach(meta, mounts, volume -> {
             List<Entry> entries = entries(volume, volume.local(mounts));
             List<List<String>> table = new ArrayList<>(List.of(HEADINGS));
             entries.forEach(entry -> table.add(entry.cells()));
             out.decoration(volume.heading() + Columns.rightAligned(table));
             entries.forEach(out::row);
-        }
+        });
     }
 
     private static String silent(MountFacts mount) {

@@ -62,14 +62,14 @@ public final class QuorumCommand extends CommandWithHelp implements Runnable {
         @Override
         protected void list(Output out) throws FsException {
             List<MountFacts> mounts = VolumeState.mounts();
-            for (VolumeState volume : VolumeState.find(meta, mounts)) {
+            VolumeState.forEach(meta, mounts, volume -> {
                 List<Slot> slots = new ArrayList<>();
                 volume.slots().forEach((nr, block) -> slots.add(Slot.of(volume, nr, block)));
                 List<MountFacts> members = volume.local(mounts).stream()
                         .filter(mount -> !mount.get("quorum/status").isEmpty())
                         .toList();
                 out.row(new VolumeRow(volume, slots, members));
-            }
+            });
         }
     }
 

@@ -16,6 +16,7 @@ import org.scoutfs.block.QuorumBlockFile;
 import org.scoutfs.block.SuperBlockFile;
 import org.scoutfs.btree.BtreeReader;
 import org.scoutfs.common.DeviceErrors;
+import org.scoutfs.common.Failures;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Triggers;
@@ -68,8 +69,17 @@ public record VolumeState(
         }
     }
 
-    /** Of one metadata device, or of all volumes that are mounted on this host; ENOENT if there is none. */
-    static List<VolumeState> find(@Nullable Path meta, List<MountFacts> mounts) throws FsException {
+    /** Shows one volume. */
+    interface Visitor {
+        void visit(VolumeState volume) throws FsException;
+    }
+
+    /**
+     * Visits the volume of one metadata device, or all volumes that are mounted on this host.
+     *
+     * @throws FsException ENOENT if there is none; after all others were visited, why some cannot be read
+     */
+    static void forEach(@Nullable Path meta, List<MountFacts> mounts, Visitor visitor) throws FsException {
         Map<String, Path> devices = new LinkedHashMap<>();
         if (meta != null) {
             devices.put("", meta);
@@ -84,11 +94,36 @@ public record VolumeState(
                     "no volume is mounted on this host" + (mounts.isEmpty() ? "" : " by a daemon that answers")
                             + "; give the metadata device of the one to look at");
         }
-        List<VolumeState> found = new ArrayList<>();
-        for (Path device : devices.values()) {
-            found.add(read(device));
+        List<FsException> failures = new ArrayList<>();
+        for (Map.Entry<String, Path> device : devices.entrySet()) {
+            VolumeState volume;
+            try {
+                volume = read(device.getValue());
+                volume.requireId(device.getKey(), device.getValue());
+            } catch (FsException e) {
+                failures.add(e);
+                continue;
+            }
+            visitor.visit(volume);
         }
-        return found;
+        if (failures.size() == 1) {
+            throw failures.getFirst();
+        }
+        if (!failures.isEmpty()) {
+            throw new FsException(
+                    failures.getFirst().errno(),
+                    failures.stream().map(Failures::line).collect(Collectors.joining("\n")));
+        }
+    }
+
+    /** The path that a daemon has opened may lead to another device here, or by now. Empty takes any volume. */
+    private void requireId(String wanted, Path device) throws FsException {
+        if (!wanted.isEmpty() && !wanted.equals(id())) {
+            throw new FsException(
+                    Errno.ENODEV,
+                    "'" + NameText.of(device) + "' holds volume " + id() + " and not the mounted volume " + wanted
+                            + "; give the metadata device of that one");
+        }
     }
 
     /** Those of these mounts that answer and have this volume. */
@@ -105,6 +140,9 @@ public record VolumeState(
 
     /** {@code volume FSID: who leads}. */
     String heading() {
+        if (config.hasOnlyIpv6()) {
+            return "volume " + id() + ": " + QuorumConfig.ONLY_IPV6 + "\n";
+        }
         MissingLeader missing = MissingLeader.of(slots, config);
         String leads = leader == null
                 ? "no leader"

@@ -1,15 +1,22 @@
 package org.scoutfs.app.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.app.print.VolumePrinter;
 import org.scoutfs.block.MetaDevice;
 import org.scoutfs.block.QuorumBlockFile;
+import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.format.BtreeRoot;
+import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.QuorumBlockEvent;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.Timespec;
@@ -68,6 +75,38 @@ class ChangeQuorumConfigTest {
             assertThat(Images.files(mount).stat("/before").size()).isEqualTo(5000);
             Images.write(mount, "/after", 5000);
         });
+        images.check();
+    }
+
+    @Test
+    void volumeWithIpv6SlotsSaysSoUntilItHasIpv4Ones() throws Exception {
+        Images images = Images.create(dir, PORT + 9);
+        for (Path path : List.of(images.meta(), images.data())) {
+            SuperBlock block = Images.superBlock(path);
+            block.setQuorumConfig(block.quorumConfig().withSlot(0, new InetAddr(InetAddr.FAMILY_IPV6, PORT + 9, 0)));
+            try (BlockDevice device = OfflineDevices.open("some", path, Access.READ_WRITE)) {
+                OfflineDevices.writeSuper(device, block);
+            }
+        }
+        String meta = images.meta().toString();
+
+        assertThatThrownBy(() -> images.mounted(mount -> {})).hasMessageContaining("IPv6 addresses");
+        for (InProcess.Result result : List.of(
+                InProcess.run("check", meta, images.data().toString()),
+                InProcess.run("mounts", meta),
+                InProcess.run("quorum", "status", meta))) {
+            assertThat(result.out() + result.err()).contains("IPv6 addresses", "scoutfs change-quorum-config");
+            assertThat(result.exitCode()).isZero();
+        }
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        try (BlockDevice device = Images.open(images.meta())) {
+            VolumePrinter.print(device, printed, true);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("IPv6 addresses");
+
+        assertThat(change(images.meta(), "0,127.0.0.1," + (PORT + 9)).exitCode())
+                .isZero();
+        images.mounted(mount -> Images.write(mount, "/after", 5000));
         images.check();
     }
 

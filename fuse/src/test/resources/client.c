@@ -369,6 +369,7 @@ static int run(void)
 	else if (!strcmp(c, "access")) result(access(arg[1], n(2)));
 	else if (!strcmp(c, "statfs")) { struct statfs f; int r = statfs(arg[1], &f); if (r) result(r); else printf("%ld %ld %ld %ld\n", (long)f.f_bsize, (long)f.f_blocks, (long)f.f_ffree, (long)f.f_namelen); }
 	else if (!strcmp(c, "fsync")) result(fsync(n(1)));
+	else if (!strcmp(c, "writeback")) result(sync_file_range(n(1), 0, 0, SYNC_FILE_RANGE_WRITE));
 	else if (!strcmp(c, "syncfs")) result(syncfs(n(1)));
 	else if (!strcmp(c, "list")) list(opendir(arg[1]));
 	else if (!strcmp(c, "relist")) list(again(n(1)));

@@ -24,7 +24,10 @@ import org.scoutfs.libc.NameText;
 @SuppressWarnings("EnumOrdinal") // the order is the format
 public final class Ledger {
     /** A release takes over from this version and from all before it. */
-    public static final long VERSION = 1;
+    public static final long VERSION = 2;
+
+    /** Of a new ledger, so that earlier releases can take over. Version 2: an exclusive mount that answers OPEN. */
+    private static final long FIRST_VERSION = 1;
 
     /** The largest page of any machine. */
     public static final int ALIGNMENT = 64 << 10;
@@ -122,7 +125,7 @@ public final class Ledger {
     /** For the first daemon of a mount, in memory that is all zeros. */
     public static Ledger create(LedgerMemory memory) {
         Ledger ledger = new Ledger(memory);
-        ledger.set(Word.VERSION, VERSION);
+        ledger.set(Word.VERSION, FIRST_VERSION);
         ledger.set(Word.MAGIC, MAGIC);
         return ledger;
     }

@@ -215,6 +215,13 @@ public final class FuseMount implements AutoCloseable {
             Counters counters)
             throws IOException {
         Negotiated negotiated = Negotiated.of(lasting.ledger(), options);
+        if (negotiated.risksAppends()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} was mounted by an earlier release: appends beside a mapping can become zeros until it is"
+                            + " unmounted and mounted again",
+                    NameText.of(target));
+        }
         FuseMount mount = new FuseMount(kernel, target, options, negotiated, lasting, vfs, sessionEnd, host, counters);
         Succession succession = Objects.requireNonNull(mount.succession());
         succession.inherit(sinceNanos, TimeUnit.MILLISECONDS.toNanos(options.nameMs()));

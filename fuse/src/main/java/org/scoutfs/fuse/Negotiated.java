@@ -77,7 +77,7 @@ record Negotiated(
                 }
                 Negotiated negotiated = answer(x.request(), options);
                 if (ledger != null && negotiated.canLast()) {
-                    negotiated = negotiated.notedIn(ledger);
+                    negotiated = negotiated.notedIn(ledger, options);
                 }
                 int sent = x.send(0, negotiated.write(x.reply(), options));
                 if (sent < 0) {
@@ -100,7 +100,11 @@ record Negotiated(
     }
 
     /** The same, with the memory for io_uring in the ledger. */
-    private Negotiated notedIn(Ledger ledger) throws IOException {
+    private Negotiated notedIn(Ledger ledger, FuseOptions options) throws IOException {
+        if (mayOpenItself(options) && !opensItself) {
+            // Earlier releases would refuse OPEN, and lose O_TRUNC.
+            ledger.set(Ledger.Word.VERSION, Ledger.VERSION);
+        }
         ledger.set(Ledger.Word.FUSE_MINOR, minor);
         ledger.set(Ledger.Word.FUSE_FLAGS, flags);
         ledger.set(Ledger.Word.FUSE_MAX_WRITE, maxWriteBytes);
@@ -137,10 +141,15 @@ record Negotiated(
                 maxWrite,
                 maxWrite / Platform.pageBytes(),
                 mode,
-                opensItself(options),
+                opensItself(options, flags),
                 options.onlyRoot(),
                 new RequestTimeout(0, (int) ledger.get(Ledger.Word.FUSE_TIMEOUT_SECONDS)),
                 rings(ledger));
+    }
+
+    /** Whether appends beside a mapping can become zeros: only on a mount that an earlier release has made. */
+    boolean risksAppends() {
+        return opensItself && minor >= Wire.MINOR_WIPES_BEHIND_END;
     }
 
     private static CacheMode mode(FuseOptions options) {
@@ -148,8 +157,16 @@ record Negotiated(
     }
 
     /** Pages of files that nobody opens here could not be kept out of the kernel. */
-    private static boolean opensItself(FuseOptions options) {
+    private static boolean mayOpenItself(FuseOptions options) {
         return options.exclusive() && options.cacheMode() != CacheMode.NONE;
+    }
+
+    /**
+     * The flags of the connection decide, since a kernel that has stopped sending OPEN never sends it again. Every
+     * release has left ATOMIC_O_TRUNC off exactly where it refuses OPEN.
+     */
+    private static boolean opensItself(FuseOptions options, long flags) {
+        return mayOpenItself(options) && (flags & InitFlag.ATOMIC_O_TRUNC) == 0;
     }
 
     static Negotiated answer(Request init, FuseOptions options) throws FsException {
@@ -170,9 +187,9 @@ record Negotiated(
         int minor = Math.min(theirs, Wire.MINOR);
         long offered = offered(init);
         CacheMode mode = mode(options);
-        boolean opensItself = opensItself(options);
         long flags = (wanted(options, mode) | (timeout.isToBeAskedFor() ? InitFlag.REQUEST_TIMEOUT : 0)) & offered;
-        if (opensItself) {
+        // Without OPEN all writes go through the pages, where newer kernels can zero an append (decision 38).
+        if (mayOpenItself(options) && minor < Wire.MINOR_WIPES_BEHIND_END) {
             // Else nobody hears of O_TRUNC.
             flags &= ~InitFlag.ATOMIC_O_TRUNC;
         }
@@ -192,7 +209,7 @@ record Negotiated(
                 maxWrite,
                 pages,
                 mode,
-                opensItself,
+                opensItself(options, flags),
                 options.onlyRoot(),
                 timeout,
                 rings);

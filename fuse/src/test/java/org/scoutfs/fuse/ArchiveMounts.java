@@ -51,7 +51,9 @@ final class ArchiveMounts implements AutoCloseable {
                 throws Exception {
             mount = Mount.open(host, meta, data, MountOptions.parse(options));
             directory = Files.createDirectory(base.resolve(name));
-            fuse = FuseMount.mount(mount.vfs(), directory, fuseOptions, host, mount.counters());
+            fuse = fuseOptions.exclusive()
+                    ? UnaskedOpens.mount(mount.vfs(), directory, fuseOptions, _ -> {}, host, mount.counters())
+                    : FuseMount.mount(mount.vfs(), directory, fuseOptions, host, mount.counters());
         }
 
         String path(String name) {

@@ -18,8 +18,8 @@ class BrokenMountTest {
             value = Transport.class,
             names = {"DEVICE", "IO_URING"})
     void aReaderThatFailsEndsTheMount(Transport transport) throws Exception {
-        try (Mounted m =
-                new Mounted(FuseOptions.of("memory").withExclusive(true).withTransport(transport))) {
+        try (Mounted m = Mounted.unaskedIfExclusive(
+                FuseOptions.of("memory").withExclusive(true).withTransport(transport))) {
             Client client = m.client();
             long fd = client.number("open", m.path("f"), O_CREAT_RDWR, "0644");
             assertThat(client.number("pwrite", fd, 0, "text")).isEqualTo(4);

@@ -57,6 +57,15 @@ class NegotiatedTest {
         return request;
     }
 
+    @ParameterizedTest
+    @CsvSource({"31, true", "43, true", "44, false", "46, false"})
+    void anExclusiveMountAnswersOpenWhereAWriteBackCanZeroAnAppend(int minor, boolean unasked) throws Exception {
+        Negotiated negotiated = Negotiated.answer(init(minor, InitFlag.ATOMIC_O_TRUNC), OPTIONS.withExclusive(true));
+        assertThat(negotiated.opensItself()).isEqualTo(unasked);
+        assertThat(negotiated.flags()).isEqualTo(unasked ? 0 : InitFlag.ATOMIC_O_TRUNC);
+        assertThat(negotiated.risksAppends()).isFalse();
+    }
+
     /** The kernel asks for whole pages of its own size, and has to be allowed at least one. */
     @ParameterizedTest
     @CsvSource({

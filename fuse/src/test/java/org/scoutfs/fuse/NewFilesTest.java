@@ -36,7 +36,8 @@ class NewFilesTest {
 
     @BeforeEach
     void mount() throws Exception {
-        m = new Mounted(FuseOptions.of("memory").withTransport(transport).withExclusive(true));
+        m = Mounted.unaskedIfExclusive(
+                FuseOptions.of("memory").withTransport(transport).withExclusive(true));
         writer = m.client();
         reader = m.client();
         // The kernel learns by the first OPEN whether it has to ask.

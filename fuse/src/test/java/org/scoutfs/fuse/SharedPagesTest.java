@@ -45,7 +45,7 @@ class SharedPagesTest {
 
     @BeforeEach
     void mount() throws Exception {
-        m = new Mounted(
+        m = Mounted.unaskedIfExclusive(
                 FuseOptions.of("memory").withTransport(transport).withCalm(0).withExclusive(exclusive));
         storing = m.client();
         writing = m.client();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.mount.Unmount;
 import org.scoutfs.common.mounts.LocalMounts;
@@ -51,11 +52,13 @@ class EarlierReleasesIT {
                 900, List.of("env", JAVA, "sh", "-ec", script, "-", ROOT.toString(), place.toString(), commit));
     }
 
-    @Test
-    void programsKeepWhatTheyHold() throws Exception {
+    /** The kernel of an exclusive mount has stopped sending OPEN. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",exclusive"})
+    void programsKeepWhatTheyHold(String moreOptions) throws Exception {
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             String place = volume.mountPoint().toString();
-            String options = "quorum_slot_nr=0,metadev_path=" + volume.meta();
+            String options = "quorum_slot_nr=0,metadev_path=" + volume.meta() + moreOptions;
             String log = "--log=" + volume.log();
             String data = volume.data().toString();
             Programs.succeed(120, List.of("env", JAVA, earlier, "mount", log, "-o", options, data, place));

@@ -22,6 +22,8 @@ import org.scoutfs.fuse.FuseMount;
 import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.MemoryVfs;
 import org.scoutfs.fuse.Transport;
+import org.scoutfs.fuse.UnaskedOpens;
+import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.KernelMount;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Simulation;
@@ -110,7 +112,8 @@ final class ComparedRun {
         MemoryVfs vfs = new MemoryVfs(true);
         List<String> record = new ArrayList<>();
         List<SystemCalls> users = new ArrayList<>();
-        try (var _ = FuseMount.serve(kernel, vfs, mountPoint, kind.options(seed), _ -> {}, host, new Counters())) {
+        Kernel served = kind == Kind.EXCLUSIVE ? UnaskedOpens.of(kernel) : kernel;
+        try (var _ = FuseMount.serve(served, vfs, mountPoint, kind.options(seed), _ -> {}, host, new Counters())) {
             try {
                 users.add(threads.start(0));
                 users.add(threads.start(USER));

@@ -16,9 +16,6 @@ public interface RaceListener {
         public void forgotten(long ino) {}
 
         @Override
-        public void wipedAppend(long ino) {}
-
-        @Override
         public void storedBehindEnd(long ino) {}
     };
 
@@ -33,9 +30,6 @@ public interface RaceListener {
 
     /** The attributes of an inode were invalidated by the daemon, or evicted. */
     void forgotten(long ino);
-
-    /** Since 6.17: a write-back has zeroed what a write through the page cache had just put behind the end. */
-    void wipedAppend(long ino);
 
     /** A program has stored behind the end that the kernel knows, which is not written back. */
     void storedBehindEnd(long ino);

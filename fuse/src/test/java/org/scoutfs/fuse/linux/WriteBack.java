@@ -170,9 +170,6 @@ final class WriteBack {
         page.clean();
         // iomap_writeback_handle_eof, since 6.17: what was stored behind the end of the file is wiped.
         if (sb.version.since(6, 17) && page.index == inode.size / PAGE_BYTES) {
-            if (inode.sizeUnstable && page.hasBytesFrom((int) (inode.size % PAGE_BYTES))) {
-                sb.journal.races.wipedAppend(inode.told.ino());
-            }
             page.zeroFrom((int) (inode.size % PAGE_BYTES));
         }
         run.pages.add(page.bytes.clone());

@@ -130,6 +130,29 @@ class FindingsTest {
         });
     }
 
+    /** The page is dirty before the append. A write through the pages would put its bytes where write-back zeroes. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void soDoesOneOnAnExclusiveMount(LinuxVersion version) throws Exception {
+        run(version, 1, true, caller -> {
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 1);
+            OpenFile file = Objects.requireNonNull(new KeptFiles(caller).file("f1", O_RDWR));
+            file.store(0);
+            caller.machine().engineStalls = (operation, _) ->
+                    operation.equals("writeBeforeSync") || operation.equals("write") ? 400 * MILLISECOND : 0;
+            caller.processes()
+                    .spawn(
+                            caller.machine(),
+                            "appender",
+                            0,
+                            other -> new PathChanges(other, other.kernelDoor()).write("f1", O_WRONLY, 1, 1));
+            caller.calls().sleep(200 * MILLISECOND);
+            caller.machine().kernel.writeBack();
+            caller.calls().sleep(1000 * MILLISECOND);
+            file.load(1);
+        });
+    }
+
     @ParameterizedTest
     @EnumSource(LinuxVersion.class)
     void aDirectoryDoesNotKeepTheTimeOfAListingFromBeforeANewName(LinuxVersion version) throws Exception {
@@ -287,9 +310,14 @@ class FindingsTest {
     }
 
     private static void run(LinuxVersion version, int hosts, Processes.Body script) throws Exception {
+        run(version, hosts, false, script);
+    }
+
+    private static void run(LinuxVersion version, int hosts, boolean exclusive, Processes.Body script)
+            throws Exception {
         Setup.Host host = new Setup.Host(version, CacheMode.LEASED, 0, 1000, 4);
         Setup setup = new Setup(
-                Collections.nCopies(hosts, host), false, 1024, List.of(Walk.ROOT), List.of(), List.of(), 0, 1);
+                Collections.nCopies(hosts, host), exclusive, 1024, List.of(Walk.ROOT), List.of(), List.of(), 0, 1);
         KernelRun run = new KernelRun(new KernelPlan(1, setup, List.of()), Scenario.SILENT);
         Outcome outcome = run.carryOutScript(script);
         assertThat(outcome.finding()).isNull();

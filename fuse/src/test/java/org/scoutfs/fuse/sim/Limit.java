@@ -31,12 +31,6 @@ enum Limit {
      */
     CUT_TOO_LATE,
 
-    /**
-     * Since Linux 6.17, on an exclusive mount: a write puts bytes behind the end into a last page that a mapping has
-     * made dirty. Before the size has grown the kernel writes the page back, and zeroes them.
-     */
-    APPEND_WIPED,
-
     /** The kernel drops the reply that would have told it the size, and a read ends where the file ended before. */
     OLD_SIZE,
 

@@ -94,13 +94,6 @@ final class Machine implements RaceListener {
     }
 
     @Override
-    public void wipedAppend(long ino) {
-        if (options.exclusive()) {
-            truth.rollBack(ino, Limit.APPEND_WIPED);
-        }
-    }
-
-    @Override
     public void storedBehindEnd(long ino) {
         storedBehindEnd.put(ino, truth.now());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.fs.FsErrors.assertFails;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -18,6 +19,7 @@ import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.FileSystem;
 import org.scoutfs.fs.Modes;
@@ -160,6 +162,22 @@ class VolumeRestoreTest {
                     assertThat(found.lines(ino)).isEqualTo(catalog.lines(ino));
                 }
             }
+            volume.checkAtRest();
+        }
+    }
+
+    /** It would lead an agent to an older copy than the one whose version the file has now. */
+    @Test
+    void theVersionOfOfflineBlocksIsLeftOut() throws Exception {
+        byte[] name = OfflineVersion.NAME.getBytes(StandardCharsets.UTF_8);
+        MountedCatalog catalog = randomCatalog(2, 20);
+        CatalogInode plain = catalog.inodes.get(1L);
+        List<CatalogInode.Xattr> xattrs = new ArrayList<>(plain.xattrs());
+        xattrs.add(new CatalogInode.Xattr(name, new byte[] {'1'}));
+        catalog.inodes.put(1L, new CatalogInode(plain.item(), xattrs, null, null));
+        try (Volume volume = new Volume(2)) {
+            volume.call(() -> new VolumeRestore(volume.files(), catalog, ALL, QUIET).run());
+            assertThat(volume.catalog().inodes.get(1L).xattrs()).hasSameSizeAs(plain.xattrs());
             volume.checkAtRest();
         }
     }

@@ -26,6 +26,7 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.mount.Cluster;
 import org.scoutfs.vfs.SimpleCredentials;
 
+@Tag("slow")
 class VolumeRestoreTest {
     private static final SimpleCredentials ROOT = SimpleCredentials.root();
     private static final long META_BYTES = 64L << 30;
@@ -85,7 +86,6 @@ class VolumeRestoreTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("slow")
     void everythingComesBack(int formatVersion) throws Exception {
         MountedCatalog catalog = randomCatalog(formatVersion, 1500);
         try (Volume volume = new Volume(formatVersion)) {

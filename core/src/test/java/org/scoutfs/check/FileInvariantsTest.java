@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DataExtentValue;
@@ -25,6 +26,7 @@ import org.scoutfs.vfs.Vfs;
  * Breaks each invariant of files and directories (spec/format/invariants.md#files-and-directories) on purpose, and sees
  * that the check finds just that and what follows from it. The numbers are those of the invariants.
  */
+@Tag("slow")
 class FileInvariantsTest {
     private static final byte[] NOTHING = new byte[0];
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.error.Errno;
@@ -17,6 +18,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.Vfs;
 
 /** A full device gives ENOSPC; what is there stays readable, deleting makes room, and the volume is sound all along. */
+@Tag("slow")
 class FullVolumeTest {
     private static final int PORT = 26160;
     private static final int CHUNK = 256 << 10;

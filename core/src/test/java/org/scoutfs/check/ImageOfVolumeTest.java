@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.MemoryDevice;
 import org.scoutfs.format.VolumeLayout;
@@ -19,6 +20,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.Vfs;
 
 /** A copy of the metadata is as sound or as damaged as the volume, and tells no names if it is not to. */
+@Tag("slow")
 class ImageOfVolumeTest {
     private static final String SECRET = "confidential";
     private static final int FILES = 60;

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.MemoryDevice;
@@ -20,6 +21,7 @@ import org.scoutfs.repair.RepairPlan;
 import org.scoutfs.repair.UndoFile;
 
 /** A repair that was cut short, wherever, is taken back byte by byte, or finished by another one. */
+@Tag("slow")
 class RepairUndoTest {
     private static final int PORT = 26185;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ class GrowthTest {
     /** A log merge counts by its steps. */
     @ParameterizedTest
     @MethodSource("operations")
+    @Tag("slow")
     void costsAtMostTwiceAsMuch(Operation operation) throws Exception {
         Cost small = operation.measure(million).cost();
         Cost large = operation.measure(trillion).cost();

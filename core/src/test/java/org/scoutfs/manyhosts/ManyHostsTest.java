@@ -3,6 +3,7 @@ package org.scoutfs.manyhosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What must not grow with the number of mounts, in counts and simulated time. The seed is fixed. */
@@ -19,6 +20,7 @@ class ManyHostsTest {
     }
 
     @Test
+    @Tag("slow")
     void allGoOnAfterTheLeadersDeathAsSoonAsThree() throws Exception {
         try (Hosts three = new Hosts(SEED, 3);
                 Hosts many = new Hosts(SEED, MOUNTS)) {
@@ -27,6 +29,7 @@ class ManyHostsTest {
     }
 
     @Test
+    @Tag("slow")
     void aboutEightMountsLookAtAnOrphanInEachPeriod() throws Exception {
         int periods = 6;
         try (Hosts hosts = new Hosts(SEED, MOUNTS)) {

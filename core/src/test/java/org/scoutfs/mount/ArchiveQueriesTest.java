@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -175,6 +176,7 @@ class ArchiveQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void walkSpansGroupsOfSeqsAndCanBeContinued() throws Exception {
         cluster.simulation.call(TimeUnit.HOURS.toNanos(1), () -> {
             List<Long> made = new ArrayList<>();

@@ -22,6 +22,7 @@ import org.scoutfs.vfs.Vfs;
  * that the others see and move about. One stale name, attribute or page, and two count at once or a count is lost.
  * Leaders die meanwhile.
  */
+@Tag("slow")
 class CoherenceTest {
     private static final int MEMBERS = 3;
     private static final int COUNTS_PER_THREAD = 50;
@@ -41,7 +42,6 @@ class CoherenceTest {
     }
 
     @Test
-    @Tag("slow")
     void nobodySeesAnythingStaleThoughLeadersDie() throws Exception {
         run(3);
     }

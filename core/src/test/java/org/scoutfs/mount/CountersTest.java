@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Corruption;
 import org.scoutfs.counter.ReferenceCounters;
@@ -22,6 +23,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.Vfs;
 
 /** Counters that a mount lists count: tools show them, and scripts wait for them. */
+@Tag("slow")
 class CountersTest {
     /**
      * They count failures, shortages and damage. A healthy cluster has none; that they exist is all that is asked here.

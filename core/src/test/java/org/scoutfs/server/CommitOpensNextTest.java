@@ -2,6 +2,7 @@ package org.scoutfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +126,7 @@ class CommitOpensNextTest {
 
     /** Freed blocks wait in their lists for a while, and none is lost. */
     @Test
+    @Tag("slow")
     void manyTransactionsLoseNoBlock() throws Exception {
         try (ServerRig rig = ServerRig.create(1);
                 TestMount mount = rig.mount(RID)) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.CheckedMetadata;
 import org.scoutfs.device.Seeds;
@@ -236,6 +237,7 @@ class LogMergeTest {
 
     /** fs_root of height 3: subtrees are merged apart from each other, by several mounts at once. */
     @Test
+    @Tag("slow")
     void mergesSubtreesOfTallTree() throws Exception {
         try (ServerRig rig = ServerRig.create(1);
                 TestMount a = rig.mount(0xa);
@@ -275,6 +277,7 @@ class LogMergeTest {
      * server to join parents while it splices.
      */
     @Test
+    @Tag("slow")
     void splicesManyParentsThatHaveToBeJoined() throws Exception {
         long seed = Seeds.next("LogMergeTest.splicesManyParentsThatHaveToBeJoined");
         SplittableRandom random = new SplittableRandom(seed);

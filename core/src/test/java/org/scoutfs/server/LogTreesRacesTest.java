@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.check.CheckedMetadata;
 import org.scoutfs.device.FaultDisk;
@@ -20,6 +21,7 @@ import org.scoutfs.srch.SrchCompactions;
  * Transactions whose requests come twice, or fail on the way (races R45, R48, R49 of
  * spec/cluster/races.md#races-between-mounts).
  */
+@Tag("slow")
 class LogTreesRacesTest {
     private static final long RID = 0xa;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.alloc.AllocLevels;
 import org.scoutfs.alloc.Extent;
@@ -214,6 +215,7 @@ class SpaceTest {
      * Millions of blocks freed one by one: moved in as many commits as it takes, before the transaction is answered.
      */
     @Test
+    @Tag("slow")
     void manyFreedExtentsAreMovedInParts() throws Exception {
         long seed = Seeds.next("SpaceTest.manyFreedExtentsAreMovedInParts");
         SplittableRandom random = new SplittableRandom(seed);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +100,7 @@ class TarHeaderTest {
     }
 
     @Test
+    @Tag("slow")
     void damageIsAnErrorAndNothingElse() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);

@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,7 @@ class FencedConfigTest {
 
     /** In single quotes, so that bash runs none of it. */
     @Test
+    @Tag("slow")
     void anyValueIsTakenOrRefusedInOneSentence() throws Exception {
         SplittableRandom random = new SplittableRandom(Seeds.next("FencedConfigTest"));
         int refused = 0;

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -29,6 +30,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
+@Tag("slow")
 class ChangeFormatVersionTest {
     private static final int PORT = 24820;
 

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -23,6 +24,7 @@ import org.scoutfs.format.Timespec;
 import org.scoutfs.host.Host;
 import org.scoutfs.mount.GoldenVolume;
 
+@Tag("slow")
 class ChangeQuorumConfigTest {
     private static final int PORT = 24810;
     private static final String MUST_BE_UNMOUNTED =

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class FormerContentsOfDevicesTest {
         "ext4, mkfs.ext4 -F",
         "ocfs2, yes | mkfs.ocfs2 -M local"
     })
+    @Tag("slow")
     void fileSystems(String name, String program) throws Exception {
         Needs.programs("blkid");
         Needs.programs("mkfs." + name);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.mount.GoldenVolume;
 
+@Tag("slow")
 class PrepareEmptyDataDeviceTest {
     private static final int PORT = 24830;
     private static final String ERRORS_FOUND =

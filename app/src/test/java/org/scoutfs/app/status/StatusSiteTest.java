@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
@@ -151,6 +152,7 @@ class StatusSiteTest {
 
     /** Its script runs, asks again and puts the answer in; a name's does not. */
     @Test
+    @Tag("slow")
     void browserShowsIt() throws Exception {
         Needs.programs("chromium");
         Path out = dir.resolve("dom.html");

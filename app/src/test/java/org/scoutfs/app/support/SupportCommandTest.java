@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ class SupportCommandTest {
     /** A pipe that nobody writes to stands for a daemon that hangs. */
     @Test
     @Timeout(120)
+    @Tag("slow")
     void mountThatHangsCostsItsOwnPart() throws Exception {
         Path directory = mount();
         Files.delete(directory.resolve("server"));

@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.device.Seeds;
@@ -26,6 +27,7 @@ import org.scoutfs.vfs.Vfs;
 /**
  * Random writes, releases, stages, punches, moves and truncations of a few files on two mounts against arrays of bytes.
  */
+@Tag("slow")
 class ArchiveModelTest {
     private static final SimpleCredentials ROOT = SimpleCredentials.root();
     private static final int BLOCK = 4096;

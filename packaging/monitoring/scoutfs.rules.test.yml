@@ -386,7 +386,7 @@ tests:
           - exp_labels: {severity: warning, trouble: restarted, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: the daemon has died in the last ten minutes, and a new one serves the mount"
-              description: "Read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look for programs that have failed."
+              description: "Read the mount's log, and the kernel's for a lack of memory."
       - alertname: ScoutfsDaemonGivenUp
         eval_time: 40s
       - alertname: ScoutfsDaemonGivenUp
@@ -395,7 +395,7 @@ tests:
           - exp_labels: {severity: critical, mount: f.1.r.2, instance: "a:1"}
             exp_annotations:
               summary: "f.1.r.2 on a:1: the daemon has died and gets no successor"
-              description: "Read the mount's log, see to the reason, then unmount and mount again."
+              description: "Run 'scoutfs umount DIR', mount again, and repeat the work of the programs that have failed. The mount's log, and the kernel's after a lack of memory, say why the daemon has died."
       - alertname: ScoutfsMountForcedDown
         eval_time: 40s
       - alertname: ScoutfsMountForcedDown

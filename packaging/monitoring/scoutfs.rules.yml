@@ -27,7 +27,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }} on {{ $labels.instance }}: the daemon has died and gets no successor"
-          description: "Read the mount's log, see to the reason, then unmount and mount again."
+          description: "Run 'scoutfs umount DIR', mount again, and repeat the work of the programs that have failed. The mount's log, and the kernel's after a lack of memory, say why the daemon has died."
 
       # What the daemon of a mount reports by itself; 'scoutfs status' has the reason. It takes each back once nothing has to be done any more.
       - alert: ScoutfsDataDeviceFails
@@ -86,7 +86,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: the daemon has died in the last ten minutes, and a new one serves the mount"
-          description: "Read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look for programs that have failed."
+          description: "Read the mount's log, and the kernel's for a lack of memory."
 
       - alert: ScoutfsLostChanges
         expr: scoutfs_mount_trouble{trouble="lost_changes"} == 1

@@ -1,6 +1,7 @@
 package org.scoutfs.fs;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.LongConsumer;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.LockMode;
@@ -53,6 +54,9 @@ public interface FileContents {
 
     /** @throws FsException EIO if the device may have lost contents of any file for good since this was asked last */
     default void tellLosses() throws FsException {}
+
+    /** The observer is given each inode whose {@link #losses} grow. It must not wait. */
+    default void setLossObserver(LongConsumer observer) {}
 
     /** How often the device may have lost contents of the file for good. */
     default long losses(long ino) {

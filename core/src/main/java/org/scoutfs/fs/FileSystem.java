@@ -1,5 +1,6 @@
 package org.scoutfs.fs;
 
+import java.util.function.LongConsumer;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
@@ -371,6 +372,11 @@ public final class FileSystem {
     public void sync(long ino) throws FsException {
         sync();
         contents.tellLosses(ino);
+    }
+
+    /** The observer is given each inode whose {@link #losses} grow. It must not wait. */
+    public void setLossObserver(LongConsumer observer) {
+        contents.setLossObserver(observer);
     }
 
     /** How often the data device may have lost contents of a file for good. */

@@ -72,7 +72,9 @@ public final class Ledger {
         /** The number of the kernel's connection. */
         FUSE_CONNECTION,
         /** Where the kernel expects {@link Area#RINGS}; 0 without io_uring. */
-        RING_ADDRESS
+        RING_ADDRESS,
+        /** How many inodes have lost changes in a crash after which no daemon has served the mount yet. */
+        LOST_INODES
     }
 
     /** Texts of up to 64 KiB. */

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.ServerClient;
@@ -50,6 +51,7 @@ public final class Mount implements AutoCloseable {
     private final FenceRequests fences;
     private final MountParts parts;
     private final MountDebug debug;
+    private final Consumer<Mount> made;
 
     private final ReentrantLock closing = new ReentrantLock();
     private boolean closed;
@@ -150,19 +152,38 @@ public final class Mount implements AutoCloseable {
     private static Mount start(Host host, VolumeDevices devices, MountOptions options, Surroundings around)
             throws FsException {
         Mount mount = make(host, devices, options, around);
+        mount.join(_ -> {});
+        return mount;
+    }
+
+    /**
+     * The first half of {@link #open(Host, Path, Path, MountOptions, Surroundings)}: nothing is written and no message
+     * is sent before {@link #join}, which has to follow.
+     */
+    public static Mount prepare(Host host, Path meta, Path data, MountOptions options, Surroundings around)
+            throws FsException {
+        return make(host, VolumeDevices.open(meta, data, options.readOnly()), options, around);
+    }
+
+    /**
+     * The second half. The mount is closed if it fails.
+     *
+     * @param firstTransaction is given its seq before anything can be committed; not called for a mount that only reads
+     *     and gets none
+     */
+    public void join(LongConsumer firstTransaction) throws FsException {
         boolean done = false;
         try {
-            MountIdent.call(mount.ident, () -> {
-                mount.threadFailures.setEnd(mount::threadFailed);
-                around.made().accept(mount);
-                mount.parts.begin();
-                return mount;
+            MountIdent.call(ident, () -> {
+                threadFailures.setEnd(this::threadFailed);
+                made.accept(this);
+                parts.begin(firstTransaction);
+                return this;
             });
             done = true;
-            return mount;
         } finally {
             if (!done) {
-                mount.giveUp();
+                giveUp();
             }
         }
     }
@@ -193,6 +214,7 @@ public final class Mount implements AutoCloseable {
         Predicate<InetAddr> isLocalAddress = around.isLocalAddress();
         long fsid = devices.superBlock().fsid();
         this.ident = ident(fsid, rid);
+        this.made = around.made();
         Host host = machine.watchedBy(threadFailures, ident);
         this.openedNanos = host.clock().nanoTime();
         this.context = new MountContext(

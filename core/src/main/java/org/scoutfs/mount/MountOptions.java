@@ -23,7 +23,8 @@ import org.scoutfs.host.Networks;
  * {@code item_cache} and {@code data_cache} (bytes of memory) {@code cache} (what the kernel may cache: none,
  * attributes, leased or full) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
  * (whose hosts may take part), {@code exclusive} (no other mount of the volume) {@code only_root} (no other user of the
- * mount), {@code norestart} and {@code close_errors} (what follows the death of a FUSE daemon).
+ * mount), {@code norestart} and {@code restart_with_silent_data_loss} (what follows the death of a FUSE daemon).
+ * {@code close_errors} is accepted and does nothing.
  */
 public final class MountOptions {
     private static final Map<String, MountOption> BY_NAME = byName();
@@ -38,6 +39,7 @@ public final class MountOptions {
     private boolean exclusive;
     private boolean onlyRoot;
     private boolean restarts = true;
+    private boolean restartsAfterLoss;
     private boolean closeErrors;
     private String kernelCache = "full";
     private String transport = "auto";
@@ -75,6 +77,11 @@ public final class MountOptions {
                 options.parseWord(word, seen);
             }
         }
+        if (options.restartsAfterLoss && !options.restarts) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the mount options norestart and restart_with_silent_data_loss contradict each other: give one");
+        }
         return options;
     }
 
@@ -104,6 +111,7 @@ public final class MountOptions {
             case "exclusive" -> exclusive = isPlain(word, name);
             case "only_root" -> onlyRoot = isPlain(word, name);
             case "norestart" -> restarts = !isPlain(word, name);
+            case "restart_with_silent_data_loss" -> restartsAfterLoss = isPlain(word, name);
             case "close_errors" -> closeErrors = isPlain(word, name);
             case "cache" -> {
                 String choice = value.toLowerCase(Locale.ROOT);
@@ -194,7 +202,12 @@ public final class MountOptions {
         return restarts;
     }
 
-    /** Whether each close(2) tells of changes that were lost with a daemon, at any rate of opens. */
+    /** Whether it gets one even if the crash has lost changes which programs were told are done. */
+    public boolean restartsAfterLoss() {
+        return restartsAfterLoss;
+    }
+
+    /** Whether the option close_errors was given, which has no effect. */
     public boolean closeErrors() {
         return closeErrors;
     }
@@ -255,6 +268,7 @@ public final class MountOptions {
                                 "exclusive",
                                 "only_root",
                                 "norestart",
+                                "restart_with_silent_data_loss",
                                 "close_errors",
                                 "cache",
                                 "transport",
@@ -286,6 +300,7 @@ public final class MountOptions {
             case "exclusive" -> exclusive;
             case "only_root" -> onlyRoot;
             case "norestart" -> !restarts;
+            case "restart_with_silent_data_loss" -> restartsAfterLoss;
             case "close_errors" -> closeErrors;
             case "cache" -> kernelCache.equals(other.kernelCache);
             case "networks" -> networks.equals(other.networks);

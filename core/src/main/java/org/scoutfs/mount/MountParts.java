@@ -2,6 +2,7 @@ package org.scoutfs.mount;
 
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.alloc.SpaceDamage;
 import org.scoutfs.client.MountedClientItem;
@@ -142,14 +143,14 @@ final class MountParts {
      * The order of spec/cluster/mounting.md#order-of-mounting: the agent before the client, or a volume of one member
      * never gets a server.
      */
-    void begin() throws FsException {
+    void begin(LongConsumer firstTransaction) throws FsException {
         membership.start();
         if (conversation != null && mount.isSuccessor()) {
             rejoin(conversation);
         } else {
             join();
         }
-        startTransactions();
+        startTransactions(firstTransaction);
         files.fileSystem.start();
         mergeWorker.start();
     }
@@ -177,9 +178,9 @@ final class MountParts {
     }
 
     /** One that only reads gets a transaction, too, as from every release; it needs none. */
-    private void startTransactions() throws FsException {
+    private void startTransactions(LongConsumer first) throws FsException {
         try {
-            transactions.start();
+            transactions.start(first);
         } catch (FsException e) {
             if (e.errno() == Errno.ENOLINK || e.errno() == Errno.ECONNABORTED || e.errno() == Errno.EINTR) {
                 throw e;

@@ -1,5 +1,6 @@
 package org.scoutfs.trans;
 
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.LogTreesService;
@@ -108,7 +109,7 @@ final class CommitLoop {
         return lost;
     }
 
-    void start() throws FsException {
+    void start(LongConsumer first) throws FsException {
         transactions.exclude();
         phases.stable();
         lastCommitNanos = host.clock().nanoTime();
@@ -120,6 +121,7 @@ final class CommitLoop {
             throw e;
         }
         lastCommitNanos = host.clock().nanoTime();
+        first.accept(logTree.transSeq());
         // Before the thread starts: it begins at once with a commit that was requested meanwhile, and holders would be
         // let into the middle of that.
         phases.open(logTree.transSeq());

@@ -1,6 +1,7 @@
 package org.scoutfs.trans;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,12 @@ public final class Transactions implements LockTransactions {
      *     be changed
      */
     public void start() throws FsException {
-        commits.start();
+        start(_ -> {});
+    }
+
+    /** As {@link #start()}. {@code first} is given the seq of that transaction before it can be held or committed. */
+    public void start(LongConsumer first) throws FsException {
+        commits.start(first);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.scoutfs.vfs;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
@@ -344,6 +345,11 @@ public final class LocalVfs implements Vfs {
     @Override
     public void fsync(long ino) throws FsException {
         fs.sync(ino);
+    }
+
+    @Override
+    public void setLossObserver(LongConsumer observer) {
+        fs.setLossObserver(observer);
     }
 
     @Override

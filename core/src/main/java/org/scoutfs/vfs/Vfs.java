@@ -3,6 +3,7 @@ package org.scoutfs.vfs;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
@@ -236,6 +237,9 @@ public interface Vfs {
     default long losses(long ino) {
         return 0;
     }
+
+    /** The observer is given each inode whose {@link #losses} grow. It must not wait. */
+    default void setLossObserver(LongConsumer observer) {}
 
     /**
      * Returns when what was written to the file can be read after a crash; its times may be older then.

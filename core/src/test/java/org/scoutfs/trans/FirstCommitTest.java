@@ -2,6 +2,8 @@ package org.scoutfs.trans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.alloc.TestVolume;
@@ -30,10 +32,13 @@ class FirstCommitTest {
             Transactions transactions = new Transactions(server, volume.cache, () -> 1L << 20, host, volume.counters);
 
             transactions.requestCommit();
-            transactions.start();
+            // A successor has to learn this seq before it is committed.
+            List<Integer> commitsBefore = new ArrayList<>();
+            transactions.start(_ -> commitsBefore.add(server.commits.size()));
             transactions.close();
 
             assertThat(volume.host.failures()).isEmpty();
+            assertThat(commitsBefore).containsExactly(0);
         }
     }
 }

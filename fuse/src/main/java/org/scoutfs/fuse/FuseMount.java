@@ -27,6 +27,7 @@ import org.scoutfs.fuse.transport.Reader;
 import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.WaitCause;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
 
@@ -69,7 +70,7 @@ public final class FuseMount implements AutoCloseable {
             Path mountPoint,
             FuseOptions options,
             Negotiated negotiated,
-            @Nullable Lasting lasting,
+            @Nullable Ledger ledger,
             Vfs vfs,
             SessionEnd sessionEnd,
             Host machine,
@@ -84,7 +85,7 @@ public final class FuseMount implements AutoCloseable {
 
         MountTable.@Nullable Entry entry = kernel.entry();
         this.connection = entry == null ? 0 : MountTable.connection(entry.number());
-        this.parts = new FuseParts(kernel, vfs, options, negotiated, lasting, life, host, counters);
+        this.parts = new FuseParts(kernel, vfs, options, negotiated, ledger, life, host, counters);
         life.of(parts);
     }
 
@@ -112,13 +113,13 @@ public final class FuseMount implements AutoCloseable {
     /**
      * As the other.
      *
-     * @param lasting null if the mount ends with this process
+     * @param ledger that of the file system below, for the next daemon; null if the mount ends with this process
      */
     public static FuseMount mount(
             Vfs vfs,
             Path mountPoint,
             FuseOptions options,
-            @Nullable Lasting lasting,
+            @Nullable Ledger ledger,
             SessionEnd sessionEnd,
             Host host,
             Counters counters)
@@ -128,14 +129,7 @@ public final class FuseMount implements AutoCloseable {
             RingSupport.switchOn();
         }
         return serve(
-                KernelMount.mount(target, options.toMount()),
-                vfs,
-                target,
-                options,
-                lasting,
-                sessionEnd,
-                host,
-                counters);
+                KernelMount.mount(target, options.toMount()), vfs, target, options, ledger, sessionEnd, host, counters);
     }
 
     /** As {@link #mount} for what a kernel has just mounted, whose first request is not read yet. */
@@ -156,13 +150,13 @@ public final class FuseMount implements AutoCloseable {
             Vfs vfs,
             Path target,
             FuseOptions options,
-            @Nullable Lasting lasting,
+            @Nullable Ledger ledger,
             SessionEnd sessionEnd,
             Host host,
             Counters counters)
             throws IOException {
         try {
-            Negotiated negotiated = Negotiated.with(kernel, options, lasting == null ? null : lasting.ledger());
+            Negotiated negotiated = Negotiated.with(kernel, options, ledger);
             LOG.log(
                     System.Logger.Level.INFO,
                     "{0} mounted on {1}: FUSE 7.{2}, flags {3}, caching {4}, transport {5}",
@@ -177,7 +171,7 @@ public final class FuseMount implements AutoCloseable {
                     target,
                     options,
                     negotiated,
-                    negotiated.canLast() ? lasting : null,
+                    negotiated.canLast() ? ledger : null,
                     vfs,
                     sessionEnd,
                     host,
@@ -208,13 +202,13 @@ public final class FuseMount implements AutoCloseable {
             Vfs vfs,
             Path target,
             FuseOptions options,
-            Lasting lasting,
+            Ledger ledger,
             long sinceNanos,
             SessionEnd sessionEnd,
             Host host,
             Counters counters)
             throws IOException {
-        Negotiated negotiated = Negotiated.of(lasting.ledger(), options);
+        Negotiated negotiated = Negotiated.of(ledger, options);
         if (negotiated.risksAppends()) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -222,7 +216,7 @@ public final class FuseMount implements AutoCloseable {
                             + " unmounted and mounted again",
                     NameText.of(target));
         }
-        FuseMount mount = new FuseMount(kernel, target, options, negotiated, lasting, vfs, sessionEnd, host, counters);
+        FuseMount mount = new FuseMount(kernel, target, options, negotiated, ledger, vfs, sessionEnd, host, counters);
         Succession succession = Objects.requireNonNull(mount.succession());
         succession.inherit(sinceNanos, TimeUnit.MILLISECONDS.toNanos(options.nameMs()));
         mount.parts.readers.start();

@@ -24,6 +24,7 @@ import org.scoutfs.fuse.transport.Reader;
 import org.scoutfs.fuse.transport.Readers;
 import org.scoutfs.fuse.transport.RequestSlots;
 import org.scoutfs.host.Host;
+import org.scoutfs.ledger.Ledger;
 import org.scoutfs.vfs.Vfs;
 
 /**
@@ -60,7 +61,7 @@ final class FuseParts {
             Vfs vfs,
             FuseOptions options,
             Negotiated negotiated,
-            @Nullable Lasting lasting,
+            @Nullable Ledger ledger,
             Lifecycle lifecycle,
             Host host,
             Counters counters)
@@ -79,12 +80,11 @@ final class FuseParts {
                 negotiated.timeout().longestWaitNanos());
         this.cache = new KernelCache(kernel, terms, vfs, groups, files, () -> allReaders(), parked, host, counters);
         RequestSlots slots = null;
-        if (lasting == null) {
+        if (ledger == null) {
             this.succession = null;
         } else {
-            slots = new RequestSlots(lasting.ledger(), negotiated.maxWriteBytes(), kernel.device());
-            this.succession = new Succession(
-                    lasting.ledger(), vfs, files, cache, () -> allReaders(), slots, lasting.flushes(), host, counters);
+            slots = new RequestSlots(ledger, negotiated.maxWriteBytes(), kernel.device());
+            this.succession = new Succession(ledger, vfs, files, cache, () -> allReaders(), slots, host, counters);
         }
         this.session = new Session(
                 vfs, terms, files, cache, succession == null ? RequestWatch.NONE : succession, host, counters);

@@ -23,8 +23,10 @@ public enum Alert {
     DAEMON_GIVEN_UP(
             Severity.CRITICAL,
             "the daemon has died and gets no successor",
-            "read the mount's log, see to the reason, then unmount and mount again",
-            "It has died three times in a minute, or the cluster may have fenced it. 'scoutfs status' has the reason."
+            "run 'scoutfs umount DIR', mount again, and repeat the work of the programs that have failed. The mount's"
+                    + " log, and the kernel's after a lack of memory, say why the daemon has died",
+            "The crash has lost changes that were not synced, the daemon has died three times in a minute, or the"
+                    + " cluster may have fenced it. 'scoutfs status' has the reason."
                     + " The alert ends when the mount was taken away."),
     NO_LEADER(
             Severity.CRITICAL,
@@ -141,9 +143,9 @@ public enum Alert {
     DAEMON_RESTARTED(
             Severity.WARNING,
             "the daemon has died in the last ten minutes, and a new one serves the mount",
-            "read the mount's log, and the kernel's for a lack of memory. Changes that were not synced are lost: look"
-                    + " for programs that have failed",
-            "'scoutfs status' says how many files have lost changes."),
+            "read the mount's log, and the kernel's for a lack of memory",
+            "No change was lost, unless the mount has the option restart_with_silent_data_loss: then 'scoutfs status'"
+                    + " says how many files have lost changes."),
     INPUT_OUTPUT_ERRORS(
             Severity.WARNING,
             "programs got input/output errors in the last ten minutes{}",

@@ -1,7 +1,6 @@
 package org.scoutfs.app.mount;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.ControlDirectory;
 import org.scoutfs.app.control.FenceDirectory;
@@ -22,12 +22,10 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.fuse.CacheMode;
 import org.scoutfs.fuse.FuseMount;
 import org.scoutfs.fuse.FuseOptions;
-import org.scoutfs.fuse.Lasting;
 import org.scoutfs.fuse.Transport;
 import org.scoutfs.fuse.mount.DeviceHeldException;
 import org.scoutfs.fuse.mount.DeviceMountedException;
 import org.scoutfs.fuse.mount.KernelMount;
-import org.scoutfs.fuse.restart.Flushes;
 import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.MountIdent;
@@ -102,13 +100,14 @@ final class MountDaemon {
             tryOut();
             Mount mount;
             try (EarlyControl early = earlyControl(host)) {
-                mount = open(host, early, ledger, made -> {});
+                mount = prepare(host, early, ledger);
+                join(mount, _ -> {});
             }
             MountIdent.call(mount.ident(), () -> {
                 try {
                     start.joined();
                     FuseMount mounted = mountFuse(host, mount, ledger);
-                    serve(host, mount, mounted, estate(mount, mounted, file, ledger), () -> {}, () -> {
+                    serve(host, mount, mounted, keep(mount, mounted, estate(mount, mounted, file, ledger)), () -> {
                         wait.end();
                         LOG.log(System.Logger.Level.INFO, "mounted on {0}", NameText.of(directory));
                         ready.accept("mounted " + NameText.of(dataPath) + " on " + NameText.of(directory) + " ("
@@ -182,21 +181,22 @@ final class MountDaemon {
                 : new FsException(Errno.EIO, "cannot mount on '" + NameText.of(directory) + "': " + Reason.of(e), e);
     }
 
-    /**
-     * Joins the cluster.
-     *
-     * @param made is given the mount before
-     */
-    Mount open(Host host, EarlyControl early, @Nullable Ledger ledger, Consumer<Mount> made) throws FsException {
-        Consumer<Mount> begins = mount -> {
-            ending.begins(mount);
-            made.accept(mount);
-            early.made(mount);
-        };
-        Surroundings around = new Surroundings(early, MountDaemon::isLocal, begins, ledger);
-        Mount mount = MountIdent.call(NO_VOLUME_YET, () -> Mount.open(host, metaPath(), dataPath, options, around));
-        ending.joined();
+    /** As {@link Mount#prepare}. */
+    Mount prepare(Host host, EarlyControl early, @Nullable Ledger ledger) throws FsException {
+        Surroundings around = new Surroundings(early, MountDaemon::isLocal, early::made, ledger);
+        Mount mount = MountIdent.call(NO_VOLUME_YET, () -> Mount.prepare(host, metaPath(), dataPath, options, around));
+        ending.begins(mount);
         return mount;
+    }
+
+    /** As {@link Mount#join}. */
+    void join(Mount mount, LongConsumer firstTransaction) throws FsException {
+        mount.join(firstTransaction);
+        ending.joined();
+    }
+
+    MountEnding ending() {
+        return ending;
     }
 
     /** A thread that only reports on the mount has failed: the host below has logged it, and the mount goes on. */
@@ -208,7 +208,7 @@ final class MountDaemon {
                     mount.vfs(),
                     directory,
                     fuseOptions(mount.dataDevice().isBlockSpecial()),
-                    ledger == null ? null : lasting(ledger),
+                    ledger,
                     ending.of(mount),
                     watched(machine, mount),
                     mount.counters());
@@ -220,28 +220,18 @@ final class MountDaemon {
     }
 
     /** As {@link FuseMount#inherit}. */
-    FuseMount inherit(Host machine, Mount mount, KernelMount kernel, Ledger ledger, long sinceNanos) {
-        try {
-            return FuseMount.inherit(
-                    kernel,
-                    mount.vfs(),
-                    Objects.requireNonNull(kernel.entry()).directory(),
-                    fuseOptions(kernel.isBlockDevice()),
-                    lasting(ledger),
-                    sinceNanos,
-                    ending.of(mount),
-                    watched(machine, mount),
-                    mount.counters());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private Lasting lasting(Ledger ledger) {
-        if (!options.restarts()) {
-            return new Lasting(ledger, Flushes.Policy.NONE);
-        }
-        return new Lasting(ledger, options.closeErrors() ? Flushes.Policy.ALL : Flushes.Policy.RATIONED);
+    FuseMount inherit(Host machine, Mount mount, KernelMount kernel, Ledger ledger, long sinceNanos)
+            throws IOException {
+        return FuseMount.inherit(
+                kernel,
+                mount.vfs(),
+                Objects.requireNonNull(kernel.entry()).directory(),
+                fuseOptions(kernel.isBlockDevice()),
+                ledger,
+                sinceNanos,
+                ending.of(mount),
+                watched(machine, mount),
+                mount.counters());
     }
 
     private static Host watched(Host machine, Mount mount) {
@@ -249,22 +239,12 @@ final class MountDaemon {
     }
 
     /**
-     * Returns when the mount has ended.
+     * Returns when the mount has ended, with {@code mounted} and {@code kept} closed.
      *
-     * @param estate null if it ends with this process
-     * @param guarded is run as soon as this daemon has a guardian
      * @param ready is run when the mount has its control directory too
      */
-    void serve(
-            Host machine,
-            Mount mount,
-            FuseMount mounted,
-            Keeper.@Nullable Estate estate,
-            Runnable guarded,
-            Runnable ready)
-            throws FsException {
-        boolean successor = estate != null && estate.ledger().isInherited();
-        try (Keeper kept = keep(mount, mounted, estate, successor);
+    void serve(Host machine, Mount mount, FuseMount mounted, Keeper kept, Runnable ready) throws FsException {
+        try (kept;
                 mounted) {
             ending.serves(mounted, kept);
             mounted.logSlowOperations(() -> options.get(MountOption.SLOW_OPERATION_MS));
@@ -272,34 +252,18 @@ final class MountDaemon {
                 // The kernel may keep what it has read for as long as nobody else can change it: no longer.
                 mount.whenForced(mounted::force);
             }
-            guarded.run();
-            show(machine, mount, mounted, kept, () -> {
-                if (successor) {
-                    ending.onSignals();
-                }
-                ready.run();
-            });
-        } catch (IOException e) {
-            throw refused(e);
+            show(machine, mount, mounted, kept, ready);
         } catch (InterruptedException e) {
             throw new FsException(Errno.EINTR, "interrupted while mounted", e);
-        } finally {
-            if (successor) {
-                ending.over();
-            }
         }
     }
 
-    /** A successor that fails here leaves the mount to the next one. */
-    private static Keeper keep(Mount mount, FuseMount mounted, Keeper.@Nullable Estate estate, boolean successor)
-            throws IOException {
+    private Keeper keep(Mount mount, FuseMount mounted, Keeper.@Nullable Estate estate) throws FsException {
         try {
             return new Keeper(mount, mounted, estate);
         } catch (IOException e) {
-            if (!successor) {
-                mounted.close();
-            }
-            throw e;
+            mounted.close();
+            throw refused(e);
         }
     }
 

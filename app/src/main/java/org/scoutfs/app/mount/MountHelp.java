@@ -41,7 +41,12 @@ public final class MountHelp {
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));
         all.add(new Entry(
-                "close_errors", "", "", "Let each close tell of changes lost with a daemon. Costs speed.", false));
+                "restart_with_silent_data_loss",
+                "",
+                "",
+                "Go on after a crash that lost changes. Programs then lose data in silence.",
+                false));
+        all.add(new Entry("close_errors", "", "", "Has no effect.", false));
         for (MountOption option : MountOption.values()) {
             if (option != MountOption.QUORUM_SLOT_NR) {
                 all.add(number(option));

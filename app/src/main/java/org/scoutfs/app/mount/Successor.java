@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.mounts.DeadMounts;
 import org.scoutfs.counter.Trouble;
@@ -22,6 +23,7 @@ import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.MountIdent;
+import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.ledger.Takeover;
@@ -56,6 +58,9 @@ final class Successor {
     /** A leader has a mount fenced 20 s after it has lost its connection, perhaps by a script that kills the daemon. */
     private static final long IN_TOUCH_SECONDS = 18;
 
+    /** How long a mount that shuts down may take to leave the cluster. Programs wait meanwhile. */
+    private static final long LEAVE_MS = 5_000;
+
     private static final long RESTARTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final MountDaemon daemon;
@@ -65,8 +70,6 @@ final class Successor {
     private final long predecessor = Long.parseLong(System.getenv(PREDECESSOR));
     private final @Nullable ProcessHandle guardian =
             ProcessHandle.of(Long.parseLong(System.getenv(GUARDIAN))).orElse(null);
-
-    private @Nullable FuseMount fuse;
 
     /** Why the daemon before has ended; empty if it has handed over. */
     private String death = "";
@@ -112,12 +115,21 @@ final class Successor {
             pipe.println(READY);
         }
         try (Host host = Host.system()) {
-            successor.takeOver(host);
+            MountIdent.call(successor.ident(), () -> {
+                successor.takeOver(host);
+                return successor;
+            });
         } catch (GivenUp e) {
             successor.giveUp(e.getMessage());
-        } catch (FsException | IOException | RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             successor.fail(e);
+        } finally {
+            daemon.ending().over();
         }
+    }
+
+    private String ident() {
+        return Mount.ident(ledger.get(Ledger.Word.FSID), ledger.get(Ledger.Word.RID));
     }
 
     /** Its path is the same, but may lead elsewhere by now. */
@@ -130,7 +142,9 @@ final class Successor {
         }
     }
 
+    /** The whole takeover, in its order. Returns when the mount has ended. */
     private void takeOver(Host host) throws FsException, IOException {
+        // 1. The predecessor is dead, and no other successor is under way.
         Takeover takeover = new Takeover(new DaemonProcesses(heirlooms.ledgerFile(), ledger), host.clock());
         Takeover.Result wait = takeover.awaitDeath(predecessor);
         switch (wait) {
@@ -139,23 +153,46 @@ final class Successor {
             case TAKEN, STUCK -> {}
         }
         long sinceNanos = System.nanoTime();
+
+        // 2. The mount still exists, and the cluster cannot have fenced it.
         KernelMount kernel = judge();
         checkDevice();
         ledger.succeed();
         daemon.options().change(ledger.get(Ledger.Text.OPTIONS));
-        // If the join fails its directory stays, and shows the dead mount.
+
+        // 3. The file system is built, without a write or a message: a thread of the predecessor may still run.
         EarlyControl early = daemon.earlyControl(host);
-        Mount mount = daemon.open(host, early, ledger, made -> {
-            fuse = daemon.inherit(host, made, kernel, ledger, sinceNanos);
-            if (wait == Takeover.Result.STUCK) {
-                awaitEnd(takeover, Objects.requireNonNull(fuse.succession()));
-            }
-        });
+        Mount mount = daemon.prepare(host, early, ledger);
+
+        // 4. It learns the kernel's lookups and open files, so that no mount deletes one. Requests are held.
+        FuseMount fuse = daemon.inherit(host, mount, kernel, ledger, sinceNanos);
+        Succession succession = Objects.requireNonNull(fuse.succession());
+
+        // 5. The last thread of the predecessor has ended. It may wait for one of those requests.
+        if (wait == Takeover.Result.STUCK) {
+            awaitEnd(takeover, succession);
+        }
+
+        // 6. The mount joins the cluster. Only its first transaction shows whether the last commit has arrived.
+        AtomicLong lost = new AtomicLong();
+        daemon.join(mount, seq -> lost.set(succession.assessLosses(seq)));
+
+        // 7. No request is answered after a loss: programs would build on changes that are gone.
+        if (lost.get() > 0 && !daemon.options().restartsAfterLoss()) {
+            shutDown(host, mount, lost.get());
+        }
+
+        // 8. This daemon gets a guardian of its own. Only now the early directory goes: it shows a failed takeover.
         early.close();
-        MountIdent.call(mount.ident(), () -> {
-            serve(host, mount, Objects.requireNonNull(fuse));
-            return mount;
-        });
+        Keeper keeper = new Keeper(mount, fuse, new Keeper.Estate(heirlooms, ledger, succession));
+        dismissGuardian();
+
+        // 9. The kernel drops what the crash has undone; requests and revocations go on.
+        succession.resume();
+        report(host, mount, lost.get());
+
+        // 10. The control directory appears, and 'scoutfs restart' gets its answer.
+        daemon.serve(host, mount, fuse, keeper, this::ready);
     }
 
     /** Whether the mount is to go on. @return its connection */
@@ -205,35 +242,62 @@ final class Successor {
         succession.failPageRequests(false);
     }
 
-    private void serve(Host host, Mount mount, FuseMount mounted) throws FsException {
-        Succession succession = Objects.requireNonNull(mounted.succession());
-        daemon.serve(
-                host,
-                mount,
-                mounted,
-                new Keeper.Estate(heirlooms, ledger, succession),
-                () -> {
-                    if (guardian != null) {
-                        guardian.destroyForcibly();
-                    }
-                    if (asked) {
-                        Descriptors.close(GUARDIAN_PIPE);
-                    }
-                    heirlooms.ledgerFile().giveUp(LedgerFile.Role.SUCCESSOR);
-                    report(host, mount, succession.resume());
-                },
-                () -> RestartRequest.answer(
-                        ledger,
-                        asked ? "" : "the new daemon has failed: " + death + "; one of the old release goes on"));
+    /**
+     * Ends a mount that has lost changes. It leaves the cluster first, for a few seconds at most: then its host is not
+     * fenced, and other mounts do not wait for that. Requests stay held until the guardian aborts the connection.
+     */
+    private void shutDown(Host host, Mount mount, long lost) {
+        announceEnd("a crash of its daemon (" + death + ") has lost the changes of " + files(lost)
+                + " that were not synced, of the last ten seconds. The mount has shut down, so that no program goes on"
+                + " without them");
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "unmount it with ''scoutfs umount'', mount it again, and repeat the work of the programs that have"
+                        + " failed");
+        Thread leaving = host.threads().platform("scoutfs-leave", () -> {
+            try {
+                mount.close();
+            } catch (FsException e) {
+                LOG.log(System.Logger.Level.WARNING, "the mount cannot leave the cluster: {0}", Reason.of(e));
+            }
+        });
+        Uninterruptibly.await(() -> leaving.join(LEAVE_MS));
+        if (leaving.isAlive()) {
+            LOG.log(System.Logger.Level.WARNING, "ends without having left the cluster, which will fence this mount");
+        }
+        DaemonProcess.halt(GIVEN_UP);
     }
 
-    private void report(Host host, Mount mount, int lost) {
+    private static String files(long count) {
+        return Counted.of(count, "file or directory", "files and directories");
+    }
+
+    /** That of the predecessor, which has watched this process so far. */
+    private void dismissGuardian() {
+        if (guardian != null) {
+            guardian.destroyForcibly();
+        }
+        if (asked) {
+            Descriptors.close(GUARDIAN_PIPE);
+        }
+        heirlooms.ledgerFile().giveUp(LedgerFile.Role.SUCCESSOR);
+    }
+
+    private void ready() {
+        daemon.ending().onSignals();
+        RestartRequest.answer(
+                ledger, asked ? "" : "the new daemon has failed: " + death + "; one of the old release goes on");
+    }
+
+    private void report(Host host, Mount mount, long lost) {
         if (death.isEmpty()) {
             LOG.log(System.Logger.Level.INFO, "this daemon has taken over");
             return;
         }
-        String what = death + "; " + Counted.of(lost, "file or directory has", "files and directories have")
-                + " lost changes that were not synced";
+        String what = death + "; "
+                + (lost == 0
+                        ? "no change was lost"
+                        : "the changes of " + files(lost) + " that were not synced are lost");
         LOG.log(System.Logger.Level.WARNING, "this daemon follows one that has died: {0}", what);
         Troubles troubles = mount.counters().troubles();
         troubles.report(Trouble.RESTARTED, what);
@@ -256,11 +320,14 @@ final class Successor {
     }
 
     private void giveUp(@Nullable String reason) {
+        announceEnd(reason);
+        DaemonProcess.halt(GIVEN_UP);
+    }
+
+    private void announceEnd(@Nullable String reason) {
         LOG.log(System.Logger.Level.ERROR, "the mount gets no further daemon: {0}", reason);
-        DeadMounts.tellGivenUp(
-                Mount.ident(ledger.get(Ledger.Word.FSID), ledger.get(Ledger.Word.RID)), String.valueOf(reason));
+        DeadMounts.tellGivenUp(ident(), String.valueOf(reason));
         ledger.enter(Ledger.Stage.ENDING);
         RestartRequest.answer(ledger, "the mount has ended: " + reason);
-        DaemonProcess.halt(GIVEN_UP);
     }
 }

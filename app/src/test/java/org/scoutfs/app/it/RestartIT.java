@@ -29,7 +29,11 @@ class RestartIT {
     @CsvSource(delimiter = '|', textBlock = """
         on-purpose    | transport=auto
         crashes       | transport=auto
-        crashes-close | transport=device,close_errors
+        crashes       | transport=device,close_errors
+        lossy         | restart_with_silent_data_loss
+        lost-write    | transport=auto
+        lost-write    | exclusive,transport=device
+        lost-mode     | transport=auto
         defect        | transport=auto
         given-up      | exclusive
         """)
@@ -40,12 +44,16 @@ class RestartIT {
             Defect.writeJar(dir.resolve("defect.jar"));
             try {
                 tell(story, volume, dir);
-                if (story.equals("given-up")) {
-                    assertThat(volume.log()).content().contains("gets no further daemon", "died three times");
+                boolean lost = story.startsWith("lost-");
+                if (lost || story.equals("given-up")) {
+                    assertThat(volume.log())
+                            .content()
+                            .contains("gets no further daemon", lost ? "has lost the changes" : "died three times");
                     volume.removeDeadMount();
                     volume.mount("");
                     assertThat(volume.mountPoint().resolve("synced")).isNotEmptyFile();
-                } else {
+                }
+                if (!story.equals("given-up")) {
                     assertThat(volume.log()).content().doesNotContain("fence request", "fencing previous");
                 }
                 volume.unmount();

@@ -1,6 +1,7 @@
 package org.scoutfs.app.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
@@ -14,6 +15,15 @@ class MountHelpTest {
                 MountOptions.parse(entry.name() + (value.isEmpty() ? "" : "=" + value));
             }
         }
+    }
+
+    @Test
+    void goingOnAfterALossHasToBeAskedFor() throws FsException {
+        assertThat(MountOptions.parse("close_errors").restartsAfterLoss()).isFalse();
+        assertThat(MountOptions.parse("restart_with_silent_data_loss").restartsAfterLoss())
+                .isTrue();
+        assertThatThrownBy(() -> MountOptions.parse("norestart,restart_with_silent_data_loss"))
+                .hasMessageContaining("contradict");
     }
 
     @Test

@@ -147,45 +147,83 @@ def on_purpose():
     os.fsync(create("afterwards"))
 
 
-def hurried():
-    """Far more files than a thread's ration of FLUSH requests."""
-    return [os.open("hurried", os.O_WRONLY | os.O_CREAT) for _ in range(500)][-10:]
-
-
-def losses(every_close):
-    """Returns False if the commit that is due every ten seconds has come in between."""
-    synced, written, mapped, closed, appended = files = [create(f"file{i}", b"synced") for i in range(5)]
+def goes_on_after_a_loss():
+    synced, written, mapped, closed = files = [create(f"file{i}", b"synced") for i in range(4)]
     mapping = mmap.mmap(mapped, 0)
-    late = hurried()
     commit()
-    for fd in files[1:] + late:
+    for fd in files[1:]:
         os.write(fd, CONTENTS)
     os.mkdir("undone")
 
     kill()
 
-    if os.fstat(written).st_size != len(b"synced"):
-        return False
     assert not os.path.exists("undone") and "undone" not in os.listdir()
     assert read("file1") == b"synced"
     assert error_of(os.fsync, synced) is None
+    assert "5 files and directories" in fact("troubles"), fact("troubles")
+    # Neither a child nor a restart uses the error up.
+    subprocess.run(["true"], check=True)
+    restart()
     assert [error_of(os.fsync, written) for _ in range(2)] == ["EIO", None]
     assert [error_of(mapping.flush) for _ in range(2)] == ["EIO", None]
-    assert error_of(os.close, closed) == "EIO"
-    assert error_of(os.write, appended, b"x") is None
-    told = {(error_of(os.write, fd, b"x"), error_of(os.write, fd, b"x"), error_of(os.close, fd)) for fd in late}
-    assert told - {(None, None, "EIO")} == (set() if every_close else {("EIO", None, None)}), told
-    assert [error_of(os.fsync, appended) for _ in range(2)] == ["EIO", None]
+    os.close(closed)
     # As the checkpointer of a database does it.
     assert [error_of(os.fsync, os.open("file3", os.O_RDONLY)) for _ in range(2)] == ["EIO", None]
-    assert "restarted" in fact("troubles")
-    return True
 
 
-def crashes(every_close=False):
+def overwrite_without_commit(fd):
+    """The first fdatasync of a file commits."""
+    for _ in range(2):
+        commits = fact("counters/trans_commit_written")
+        os.pwrite(fd, b"new", 0)
+        os.fdatasync(fd)
+    assert fact("counters/trans_commit_written") == commits
+
+
+def crashes():
     held_through(kill)
-    if not losses(every_close):
-        print("nothing was lost")
+
+    # None of these leaves a change to lose, and no close costs a request.
+    overwritten = create("overwritten")
+    os.close(create("released"))
+    with open(meta + ".staged", "wb") as file:
+        file.write(CONTENTS)
+    version = succeed("stat", "-s", "data_version", mount + "/released").strip()
+    succeed("release", "-V", version, mount + "/released")
+    commit()
+    overwrite_without_commit(overwritten)
+    os.close(os.open("overwritten", os.O_WRONLY))
+    assert fact("counters/fuse_op_flush") == "0"
+    succeed("stage", "-V", version, meta + ".staged", mount + "/released")
+    succeed("usage", mount)
+
+    kill()
+
+    assert "no change was lost" in fact("troubles"), fact("troubles")
+    assert read("overwritten") == b"new" + CONTENTS[3:]
+    os.fsync(overwritten)
+
+
+def shuts_down(change):
+    fd = create("synced")
+    commit()
+    change(fd)
+    os.chdir("/")
+
+    os.kill(int(fact("pid")), signal.SIGKILL)
+
+    gone = ("ENOTCONN", "ECONNABORTED")
+    assert error_of(os.fsync, fd) in gone
+    assert error_of(os.write, fd, b"x") in gone
+    assert error_of(os.mkdir, mount + "/later") in gone
+    until(lambda: "has lost the changes of 1 file or directory" in scoutfs("status").stdout)
+    assert "mount again" in scoutfs("status").stdout
+
+
+def chmod_and_sync_contents(fd):
+    overwrite_without_commit(fd)
+    os.fchmod(fd, 0o600)
+    overwrite_without_commit(fd)
 
 
 def defect():
@@ -230,5 +268,6 @@ def given_up():
 control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mountpoint")
                if error_of(read, path) is None and read(path).decode().strip() == mount)
 os.chdir(mount)
-{"on-purpose": on_purpose, "crashes": crashes, "crashes-close": lambda: crashes(True), "defect": defect, "releases": releases,
+{"on-purpose": on_purpose, "crashes": crashes, "lossy": goes_on_after_a_loss, "defect": defect, "releases": releases,
+ "lost-write": lambda: shuts_down(lambda fd: os.write(fd, b"more")), "lost-mode": lambda: shuts_down(chmod_and_sync_contents),
  "given-up": given_up}[story]()

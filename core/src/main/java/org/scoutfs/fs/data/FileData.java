@@ -1,6 +1,7 @@
 package org.scoutfs.fs.data;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.LongConsumer;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.LockMode;
@@ -107,6 +108,11 @@ public final class FileData implements FileContents, AutoCloseable {
     @Override
     public void tellLosses() throws FsException {
         data.io().stable().tellLosses();
+    }
+
+    @Override
+    public void setLossObserver(LongConsumer observer) {
+        data.io().stable().setLossObserver(observer);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
@@ -72,6 +73,12 @@ final class StableWrites {
     private volatile long failures;
 
     private volatile Rewriter rewriter = upTo -> {};
+    private volatile LongConsumer lossObserver = ino -> {};
+
+    /** It is given each inode that may have lost contents, with the lock held. */
+    void setLossObserver(LongConsumer observer) {
+        lossObserver = observer;
+    }
 
     void setRewriter(Rewriter newRewriter) {
         rewriter = newRewriter;
@@ -171,6 +178,7 @@ final class StableWrites {
                     losses.merge(ino, 1L, Long::sum);
                     untold.put(ino, true);
                     untoldToAll.set(true);
+                    lossObserver.accept(ino);
                 }
                 failures = failures + 1;
             }

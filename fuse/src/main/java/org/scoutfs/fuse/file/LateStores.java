@@ -47,6 +47,18 @@ public final class LateStores {
     @SuppressWarnings("ArrayRecordComponent")
     private record Store(OpenFile file, boolean own, long offset, byte[] bytes) {}
 
+    /** Is informed with the lock of the stores held, so it must not wait. */
+    public interface Observer {
+        /** The file has stores here, before the kernel gets its answer. */
+        default void deferred(long ino) {}
+
+        /** It has none any more: the file system has taken them, unless they were {@link #lost}. */
+        default void written(long ino) {}
+
+        /** One of them cannot be written. */
+        default void lost(long ino) {}
+    }
+
     private final Vfs vfs;
     private final HostClock clock;
     private final HostThreads threads;
@@ -64,11 +76,17 @@ public final class LateStores {
     private final AtomicLong bytes = new AtomicLong();
 
     private volatile boolean any;
+    private volatile Observer observer = new Observer() {};
 
     public LateStores(Vfs vfs, HostClock clock, HostThreads threads) {
         this.vfs = vfs;
         this.clock = clock;
         this.threads = threads;
+    }
+
+    /** Before the first store. */
+    public void setObserver(Observer newObserver) {
+        observer = newObserver;
     }
 
     /** Whether there is nothing to look after. */
@@ -110,6 +128,7 @@ public final class LateStores {
             if (stores == null) {
                 stores = started = new ArrayDeque<>();
                 files.put(file.ino(), stores);
+                observer.deferred(file.ino());
             }
             stores.add(store);
         } finally {
@@ -152,7 +171,7 @@ public final class LateStores {
 
     /**
      * After an unexpected failure of the thread that writes them, which ends the mount. A revocation that waits for
-     * these stores, and with it another mount, goes on.
+     * these stores, and with it another mount, goes on. For the observer they stay deferred: they die with the process.
      */
     private void abandon(long ino, ArrayDeque<Store> stores) {
         lock.lock();
@@ -170,6 +189,9 @@ public final class LateStores {
     private @Nullable Store next(long ino, ArrayDeque<Store> stores, @Nullable FsException failure) {
         lock.lock();
         try {
+            if (failure != null) {
+                observer.lost(ino);
+            }
             if (failure != null && lost.add(ino)) {
                 LOG.log(
                         System.Logger.Level.WARNING,
@@ -180,6 +202,7 @@ public final class LateStores {
             bytes.addAndGet(-stores.remove().bytes.length);
             if (stores.isEmpty()) {
                 files.remove(ino);
+                observer.written(ino);
                 any = !files.isEmpty() || !lost.isEmpty();
                 written.signalAll();
             }

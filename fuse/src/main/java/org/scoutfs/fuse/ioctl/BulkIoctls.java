@@ -13,6 +13,11 @@ final class BulkIoctls {
 
     private BulkIoctls() {}
 
+    static boolean changes(IoctlCall c) {
+        BulkOrder order = BulkOrder.of(c.u32(32));
+        return order != null && order.changes();
+    }
+
     /**
      * {@code in_ptr@0 in_bytes@8 out_ptr@16 out_bytes@24 order@32:u32 fd@36:u32}, the last one being the descriptor on
      * which it is made: by it the place is known through which the caller reaches the volume, which may be read-only

@@ -7,6 +7,7 @@ import org.scoutfs.format.Le;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
+import org.scoutfs.vfs.Vfs;
 
 /** Contents of files: released, staged, punched, moved, waited for, mapped. */
 final class ContentIoctls {
@@ -87,6 +88,8 @@ final class ContentIoctls {
     /** {@code offset@0 len@8 data_version@16 flags@24}. */
     static int punchOffline(IoctlCall c) throws FsException {
         c.files().punchOffline(c.who(), c.file(), c.u64(0), c.u64(8), c.u64(16), c.u64(24));
+        // Agents recall holes this way, and a crash amid a recall must find no change to lose.
+        c.vfs().fsync(Vfs.ROOT_INO);
         return 0;
     }
 

@@ -54,6 +54,9 @@ final class IoctlOperations {
                 new ProcessMemory(session, r.pid()),
                 descriptors);
         int result = command.run(call);
+        if (!command.leavesChangeToLose(call)) {
+            x.setNothingToLose();
+        }
         MemorySegment reply = call.reply();
         x.reply().put32(IoctlOut.RESULT, result);
         x.reply().put32(IoctlOut.FLAGS, 0);

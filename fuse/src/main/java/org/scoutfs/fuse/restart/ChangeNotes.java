@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +17,14 @@ import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.Records;
 
 /**
- * The inodes that have changes in the open transaction, and those whose changes were lost without a program being told
- * yet; in the ledger. Safe for all threads.
+ * The records of {@link LostChanges} in the ledger. An inode can have one of each kind. Safe for all threads.
  *
  * <pre>
  * off len field
  *   0   8 inode number
- *   8   8 seq of the transaction; -1: the changes are lost; -2: and a write has told so
- *  16   8 a number that grows with each change
+ *   8   8 seq of the transaction that has its changes; -3: it has deferred writes; else negative: changes are lost, and
+ *         no sync has reported that
+ *  16   8 a number that grows with each write; 2^63 - 1 after a change that only a commit makes durable
  * </pre>
  */
 final class ChangeNotes {
@@ -34,19 +32,21 @@ final class ChangeNotes {
     private static final int STAMP = 16;
     private static final int RECORD_BYTES = 24;
     private static final long LOST = -1;
-    private static final long TOLD_AT_WRITE = -2;
+    private static final long DEFERRED = -3;
+    private static final long NEEDS_COMMIT = Long.MAX_VALUE;
     private static final int STRIPES = 16;
 
     /** Inodes whose numbers follow one another are mostly changed together, so they share an entry of the table. */
     private static final int RUN = 32;
 
     /** Losses of earlier crashes are kept while there are no more than these in all: most files are never synced. */
-    static final int MOST_UNTOLD = 100_000;
+    static final int MAX_UNREPORTED = 100_000;
 
     private final Records records;
     private final List<Stripe> stripes =
             Stream.generate(Stripe::new).limit(STRIPES).toList();
-    private final Map<Long, MemorySegment> untold = new ConcurrentHashMap<>();
+    private final Map<Long, MemorySegment> deferred = new ConcurrentHashMap<>();
+    private final Map<Long, MemorySegment> unreported = new ConcurrentHashMap<>();
 
     /** Guards itself and its records, which are all of one transaction. */
     private static final class Stripe {
@@ -70,34 +70,45 @@ final class ChangeNotes {
     }
 
     /**
-     * Before all other calls.
+     * Sorts out what earlier daemons have left.
      *
      * @param openSeq the transaction that this daemon has begun with: what is noted of it was not committed
-     * @param lost hears of all inodes that have lost changes by that, before the ledger says so
-     * @return how many they are
+     * @param lost is given the inodes that have lost changes by that, before their records are changed
      */
-    int inherit(long openSeq, Consumer<LongPredicate> lost) {
+    void inherit(long openSeq, Consumer<Set<Long>> lost) {
         List<MemorySegment> all = records.takeInherited();
         Set<Long> inos = all.stream()
-                .filter(record -> record.get(JAVA_LONG, SEQ) == openSeq)
+                .filter(record -> record.get(JAVA_LONG, SEQ) == openSeq || record.get(JAVA_LONG, SEQ) == DEFERRED)
                 .map(Records::key)
                 .collect(Collectors.toSet());
-        lost.accept(inos::contains);
-        int room = MOST_UNTOLD - inos.size();
+        lost.accept(inos);
+        int room = MAX_UNREPORTED - inos.size();
         for (MemorySegment record : all) {
-            long seq = record.get(JAVA_LONG, SEQ);
-            boolean now = inos.contains(Records.key(record));
-            if ((now || (seq < 0 && room-- > 0)) && untold.putIfAbsent(Records.key(record), record) == null) {
-                record.set(JAVA_LONG, SEQ, now ? LOST : seq);
+            long ino = Records.key(record);
+            boolean kept = inos.contains(ino) || (record.get(JAVA_LONG, SEQ) < 0 && room-- > 0);
+            if (kept && unreported.putIfAbsent(ino, record) == null) {
+                record.set(JAVA_LONG, SEQ, LOST);
             } else {
                 records.free(record);
             }
         }
-        return inos.size();
     }
 
-    /** @param seq the open transaction after the change */
+    /**
+     * Contents were written. A sync can make them durable without a commit.
+     *
+     * @param seq the open transaction after the write
+     */
+    void wrote(long ino, long seq) {
+        note(ino, seq, false);
+    }
+
+    /** As {@link #wrote} for any other change. */
     void changed(long ino, long seq) {
+        note(ino, seq, true);
+    }
+
+    private void note(long ino, long seq, boolean needsCommit) {
         Stripe stripe = stripe(ino);
         synchronized (stripe) {
             if (seq > stripe.seq) {
@@ -107,13 +118,20 @@ final class ChangeNotes {
             @Nullable MemorySegment[] run = stripe.run(ino);
             MemorySegment record = run[place(ino)];
             if (record == null) {
-                record = records.take();
-                record.set(JAVA_LONG, SEQ, stripe.seq);
-                Records.publish(record, ino);
+                record = add(ino, stripe.seq);
                 run[place(ino)] = record;
             }
-            record.set(JAVA_LONG, STAMP, ++stripe.stamp);
+            long stamp = needsCommit ? NEEDS_COMMIT : ++stripe.stamp;
+            record.set(JAVA_LONG, STAMP, Math.max(stamp, record.get(JAVA_LONG, STAMP)));
         }
+    }
+
+    private MemorySegment add(long ino, long seq) {
+        MemorySegment record = records.take();
+        record.set(JAVA_LONG, SEQ, seq);
+        record.set(JAVA_LONG, STAMP, 0);
+        Records.publish(record, ino);
+        return record;
     }
 
     private void clear(Stripe stripe) {
@@ -135,7 +153,7 @@ final class ChangeNotes {
         }
     }
 
-    /** The changes of an inode up to a {@link #stamp} are safe, perhaps without a commit. */
+    /** The writes of an inode up to a {@link #stamp} are safe, perhaps without a commit. */
     void synced(long ino, long stamp) {
         Stripe stripe = stripe(ino);
         synchronized (stripe) {
@@ -157,27 +175,32 @@ final class ChangeNotes {
         }
     }
 
-    /** Whether changes of the inode were lost, and no sync has told so; true once. */
-    boolean tell(long ino) {
-        MemorySegment record = untold.isEmpty() ? null : untold.remove(ino);
+    /** Writes of the inode wait in the memory of this process. */
+    void deferred(long ino) {
+        deferred.computeIfAbsent(ino, _ -> add(ino, DEFERRED));
+    }
+
+    /** They do not any more. */
+    void undeferred(long ino) {
+        remove(deferred, ino);
+    }
+
+    /** Changes of the inode are lost, and a sync is to report that. */
+    void lost(long ino) {
+        unreported.computeIfAbsent(ino, _ -> add(ino, LOST));
+    }
+
+    /** Whether changes of the inode were lost, and no sync has reported that; true once. */
+    boolean takeLoss(long ino) {
+        return !unreported.isEmpty() && remove(unreported, ino);
+    }
+
+    private boolean remove(Map<Long, MemorySegment> from, long ino) {
+        MemorySegment record = from.remove(ino);
         if (record != null) {
             records.free(record);
         }
         return record != null;
-    }
-
-    /** The same for a write, after which a sync still tells. */
-    boolean tellAtWrite(long ino) {
-        if (untold.isEmpty()) {
-            return false;
-        }
-        AtomicBoolean first = new AtomicBoolean();
-        untold.computeIfPresent(ino, (_, record) -> {
-            first.set(record.get(JAVA_LONG, SEQ) == LOST);
-            record.set(JAVA_LONG, SEQ, TOLD_AT_WRITE);
-            return record;
-        });
-        return first.get();
     }
 
     private Stripe stripe(long ino) {

@@ -4,13 +4,13 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
@@ -31,8 +31,7 @@ import org.scoutfs.vfs.Vfs;
  *   0   8 fh
  *   8   8 node id
  *  16   8 flags of open(2)
- *  24   8 1: a directory, 2: past the page cache, 4: a sync is still to tell of lost changes, 8: a write, too,
- *         16: its close sends a FLUSH
+ *  24   8 1: a directory, 2: past the page cache, 4: its next sync is to report lost changes; 8 and 16 are ignored
  * </pre>
  */
 final class HandleNotes {
@@ -42,9 +41,8 @@ final class HandleNotes {
     private static final int RECORD_BYTES = 32;
     private static final long DIRECTORY = 1;
     private static final long DIRECT = 2;
-    private static final long UNTOLD = 4;
-    private static final long UNTOLD_AT_WRITE = 8;
-    private static final long FLUSHED = 16;
+    private static final long LOST = 4;
+    private static final VarHandle LONG = JAVA_LONG.varHandle();
 
     private final Records records;
     private final OpenFiles files;
@@ -113,15 +111,12 @@ final class HandleNotes {
     }
 
     /** The reply in hand gives this one. */
-    void opened(long fh, long node, Handle handle, boolean flushed) {
+    void opened(long fh, long node, Handle handle) {
         MemorySegment used = find(fh);
         MemorySegment record = used != null ? used : put(fh, records.take());
         record.set(JAVA_LONG, NODE, node);
         record.set(JAVA_LONG, FLAGS, handle.file.flags());
-        record.set(
-                JAVA_LONG,
-                MARKS,
-                (handle.directory ? DIRECTORY : 0) | (handle.direct ? DIRECT : 0) | (flushed ? FLUSHED : 0));
+        record.set(JAVA_LONG, MARKS, (handle.directory ? DIRECTORY : 0) | (handle.direct ? DIRECT : 0));
         Records.publish(record, fh);
     }
 
@@ -163,32 +158,20 @@ final class HandleNotes {
         }
     }
 
-    /** Each program that has one of these inodes open is to be told. No request is executed meanwhile. */
-    void lose(LongPredicate inos) {
+    /** The next sync of each open file of these inodes is to report a loss. */
+    void lose(Set<Long> inos) {
         for (MemorySegment record : byNumber) {
-            if (record != null && Records.key(record) != 0 && inos.test(NodeId.ino(record.get(JAVA_LONG, NODE)))) {
-                long untold = has(record, FLUSHED) ? UNTOLD : UNTOLD | UNTOLD_AT_WRITE;
-                record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) | untold);
+            if (record != null && Records.key(record) != 0 && inos.contains(NodeId.ino(record.get(JAVA_LONG, NODE)))) {
+                LONG.getAndBitwiseOr(record, (long) MARKS, LOST);
             }
         }
     }
 
-    /** Whether a sync or the close of this open file is to tell of lost changes; true once. */
-    boolean tell(long fh) {
-        return take(fh, UNTOLD | UNTOLD_AT_WRITE);
-    }
-
-    /** The same for a write. The next sync tells again: databases take a failed write for one that can be repeated. */
-    boolean tellAtWrite(long fh) {
-        return take(fh, UNTOLD_AT_WRITE);
-    }
-
-    private boolean take(long fh, long marks) {
-        MemorySegment record = anyInherited ? find(fh) : null;
-        if (record == null || Records.key(record) == 0 || !has(record, marks)) {
-            return false;
-        }
-        record.set(JAVA_LONG, MARKS, record.get(JAVA_LONG, MARKS) & ~marks);
-        return true;
+    /** Whether a sync of this open file is to report a loss; true once. */
+    boolean takeLoss(long fh) {
+        MemorySegment record = find(fh);
+        return record != null
+                && Records.key(record) != 0
+                && ((long) LONG.getAndBitwiseAnd(record, (long) MARKS, ~LOST) & LOST) != 0;
     }
 }

@@ -41,6 +41,7 @@ import org.scoutfs.vfs.Vfs;
  *   {@link #handOver}, or it crashes
  *   its process ends                   {@link #inherit}: what the kernel has is entered, requests are held
  *                                      it joins the cluster, and gets the transaction
+ *                                      {@link #assessLosses}: the mount may end here
  *                                      {@link #resume}: requests and revocations go on
  * </pre>
  */
@@ -62,6 +63,7 @@ public final class Succession implements RequestWatch {
     private final RequestSlots slots;
     private final Host host;
     private final Notes notes;
+    private final LostChanges losses;
     private final NotificationNotes notifications;
     private final Gate gate;
     private final HeldRevocations revocations;
@@ -85,7 +87,6 @@ public final class Succession implements RequestWatch {
             KernelCache cache,
             ReaderList readers,
             RequestSlots slots,
-            Flushes.Policy flushes,
             Host host,
             Counters counters) {
         this.ledger = ledger;
@@ -94,7 +95,8 @@ public final class Succession implements RequestWatch {
         this.cache = cache;
         this.slots = slots;
         this.host = host;
-        this.notes = new Notes(ledger, vfs, files, new Flushes(flushes, host.clock()), counters);
+        this.notes = new Notes(ledger, files);
+        this.losses = new LostChanges(ledger, vfs, files, notes.handles, counters);
         this.notifications = new NotificationNotes(ledger);
         cache.notifier.keepNotes(notifications);
         this.gate = new Gate(readers, ledger.isInherited() ? Gate.Level.EVERYTHING : Gate.Level.NOTHING);
@@ -130,9 +132,7 @@ public final class Succession implements RequestWatch {
             await(() -> !revocations.isAnyRunning(), deadline, () -> "a lock that is on its way to another mount");
             hold(Gate.Level.WRITE_BACK, deadline);
             commit(deadline);
-            notes.changes.committed();
-            // What a failing device has lost is known to this process only.
-            notes.handles.lose(ino -> vfs.losses(ino) > 0);
+            losses.committed();
             ledger.enter(Ledger.Stage.HANDED_OVER);
             hold(Gate.Level.EVERYTHING, deadline);
             // A thread that waits in the kernel would keep the process from ending.
@@ -239,13 +239,18 @@ public final class Succession implements RequestWatch {
     }
 
     /**
-     * The mount has its transaction.
+     * The leader has given the mount this transaction, and nothing can be committed before this returns.
      *
-     * @return the number of files and directories that have lost changes
+     * @return the number of files and directories that have lost changes which programs were told are done
      */
-    public int resume() {
+    public long assessLosses(long firstSeq) {
+        return losses.assess(firstSeq);
+    }
+
+    /** Lets requests and revocations go on, whatever was lost. */
+    public void resume() {
         notifications.dropInherited();
-        int lost = notes.findLosses();
+        losses.accept();
         // Before any reply: the kernel does not believe one that such a message overtakes.
         long[] nodes = inheritedNodes;
         cache.notifier
@@ -267,7 +272,6 @@ public final class Succession implements RequestWatch {
             dropPages(nodes);
         }
         inheritedNodes = new long[0];
-        return lost;
     }
 
     /** The kernel may have pages and listings that the crash has undone. Requests have to be served for that. */
@@ -302,26 +306,32 @@ public final class Succession implements RequestWatch {
             return refused;
         }
         int instead = crashed && x.isInherited() ? repeated.before(x) : EXECUTE;
-        return instead == EXECUTE ? notes.before(x) : instead;
+        if (instead == EXECUTE) {
+            notes.before(x);
+            losses.before(x);
+        }
+        return instead;
     }
 
     @Override
     public int after(Exchange x, int result) {
         if (result == Exchange.PARKED) {
             slots.park(x);
-        } else if (result >= 0) {
-            try {
-                notes.succeeded(x, result);
-            } catch (FsException e) {
-                throw new IllegalStateException("a request that was executed cannot be noted", e);
-            }
-        } else if (result == -Errno.ENOENT.number()
+            return result;
+        }
+        if (result == -Errno.ENOENT.number()
                 && OF_OPEN_FILE.contains(x.request().opcode())) {
             return -Errno.EIO.number();
-        } else if (crashed && x.isInherited()) {
-            return RepeatedRequests.after(x, result);
         }
-        return result;
+        try {
+            if (result >= 0) {
+                notes.succeeded(x);
+            }
+            int answer = losses.after(x, result);
+            return crashed && x.isInherited() ? RepeatedRequests.after(x, answer) : answer;
+        } catch (FsException e) {
+            throw new IllegalStateException("a request that was executed cannot be noted", e);
+        }
     }
 
     @Override

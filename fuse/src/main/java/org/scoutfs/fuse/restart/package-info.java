@@ -5,8 +5,8 @@
  *
  * <ul>
  *   <li>{@link org.scoutfs.fuse.restart.Succession}: the steps of both daemons. Begin here.
- *   <li>{@code Notes}: what is noted around each request, in {@code LookupNotes}, {@code HandleNotes} and
- *       {@code ChangeNotes}; and what programs are told of a crash.
+ *   <li>{@code Notes}: what the kernel has, in {@code LookupNotes} and {@code HandleNotes}.
+ *   <li>{@code LostChanges}: whether a crash has lost a change, by {@code ChangeNotes}; and which sync reports a loss.
  *   <li>{@code Gate}, {@code HeldRevocations}: hold requests and revocations back meanwhile.
  *   <li>{@code LostLookups}, {@code RepeatedRequests}: what a daemon was just doing when it died.
  * </ul>

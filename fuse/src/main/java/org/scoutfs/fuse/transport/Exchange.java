@@ -43,6 +43,10 @@ public final class Exchange {
     private volatile long unmounting;
     private volatile long admitted;
     private long inherited;
+
+    /** Number of the last request with {@link #setNothingToLose}. */
+    private long nothingToLose;
+
     private long since;
     private int untimed;
 
@@ -233,6 +237,15 @@ public final class Exchange {
 
     public boolean isInherited() {
         return inherited == request.unique();
+    }
+
+    /** Says of an ioctl that a crash cannot undo a change which its reply promises. */
+    public void setNothingToLose() {
+        nothingToLose = request.unique();
+    }
+
+    public boolean hasNothingToLose() {
+        return nothingToLose == request.unique();
     }
 
     /** Whether the request in hand is let in to be executed; said before it looks whether it may. */

@@ -2,6 +2,7 @@ package org.scoutfs.fuse.restart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -17,11 +18,13 @@ class ChangeNotesTest {
     private int crash(long openSeq) throws FsException {
         memory = memory.copy();
         notes = new ChangeNotes(Ledger.of(memory));
-        return notes.inherit(openSeq, _ -> {});
+        List<Long> lost = new ArrayList<>();
+        notes.inherit(openSeq, lost::addAll);
+        return lost.size();
     }
 
     private List<Long> told() {
-        return LongStream.range(1, 10).filter(notes::tell).boxed().toList();
+        return LongStream.range(1, 10).filter(notes::takeLoss).boxed().toList();
     }
 
     @Test
@@ -38,11 +41,11 @@ class ChangeNotesTest {
 
     @Test
     void syncWithoutCommitCoversOnlyWhatCameBeforeIt() throws FsException {
-        notes.changed(1, 7);
-        notes.changed(2, 7);
+        notes.wrote(1, 7);
+        notes.wrote(2, 7);
         long first = notes.stamp(1);
         long second = notes.stamp(2);
-        notes.changed(2, 7);
+        notes.wrote(2, 7);
         notes.synced(1, first);
         notes.synced(2, second);
 
@@ -52,8 +55,17 @@ class ChangeNotesTest {
     }
 
     @Test
+    void syncWithoutCommitCoversOnlyContents() throws FsException {
+        notes.changed(1, 7);
+        notes.wrote(1, 7);
+        notes.synced(1, notes.stamp(1));
+
+        assertThat(crash(7)).isEqualTo(1);
+    }
+
+    @Test
     void earlierLossesGiveWayToNewOnes() throws FsException {
-        int most = ChangeNotes.MOST_UNTOLD;
+        int most = ChangeNotes.MAX_UNREPORTED;
         LongStream.range(10, 10 + most).forEach(ino -> notes.changed(ino, 7));
         crash(7);
         notes.changed(1, 8);
@@ -61,18 +73,17 @@ class ChangeNotesTest {
         crash(8);
 
         assertThat(told()).containsExactly(1L);
-        assertThat(LongStream.range(10, 10 + most).filter(notes::tell).count()).isEqualTo(most - 1);
+        assertThat(LongStream.range(10, 10 + most).filter(notes::takeLoss).count())
+                .isEqualTo(most - 1);
     }
 
     @Test
     void lossOutlivesFurtherCrashesUntilASyncTellsIt() throws FsException {
         notes.changed(1, 7);
         crash(7);
-        assertThat(notes.tellAtWrite(1)).isTrue();
 
         assertThat(crash(9)).isZero();
 
-        assertThat(notes.tellAtWrite(1)).isFalse();
         assertThat(told()).containsExactly(1L);
         crash(9);
         assertThat(told()).isEmpty();

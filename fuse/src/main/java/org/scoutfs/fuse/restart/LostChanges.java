@@ -1,0 +1,204 @@
+package org.scoutfs.fuse.restart;
+
+import java.util.Set;
+import org.scoutfs.counter.Counter;
+import org.scoutfs.counter.Counters;
+import org.scoutfs.error.Errno;
+import org.scoutfs.fs.Modes;
+import org.scoutfs.fuse.file.Handle;
+import org.scoutfs.fuse.file.LateStores;
+import org.scoutfs.fuse.file.OpenFiles;
+import org.scoutfs.fuse.protocol.MalformedRequestException;
+import org.scoutfs.fuse.protocol.NodeId;
+import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.fuse.protocol.RequestKind;
+import org.scoutfs.fuse.protocol.Wire.FsyncIn;
+import org.scoutfs.fuse.protocol.Wire.WriteIn;
+import org.scoutfs.fuse.transport.Exchange;
+import org.scoutfs.fuse.transport.InFlight;
+import org.scoutfs.ledger.Ledger;
+import org.scoutfs.vfs.Vfs;
+
+/**
+ * Answers the question "was a change lost?" across the daemons of a mount (spec/fuse/restarts.md#lost-changes). Safe
+ * for all threads.
+ *
+ * <p>Everything that the kernel was told is done, and that only this process has, is in the ledger before the reply:
+ *
+ * <ul>
+ *   <li>a change in the open transaction, and a deferred write of mapped pages. A crash loses these, and
+ *       {@link #assess} counts them;
+ *   <li>a loss that no sync has reported yet: of a failed device, of a deferred write, or of an earlier crash. The next
+ *       sync reports it, whichever daemon executes that.
+ * </ul>
+ */
+final class LostChanges implements LateStores.Observer {
+    private static final int EIO = -Errno.EIO.number();
+
+    /** No inode has this number. Its loss is the one that syncfs(2) reports. */
+    private static final long WHOLE_VOLUME = -1;
+
+    private final Ledger ledger;
+    private final Vfs vfs;
+    private final OpenFiles files;
+    private final HandleNotes handles;
+    private final ChangeNotes notes;
+    private final Counter reported;
+
+    /** {@link ChangeNotes#stamp} before the sync that a reader executes. */
+    private final ThreadLocal<long[]> syncing = ThreadLocal.withInitial(() -> new long[1]);
+
+    LostChanges(Ledger ledger, Vfs vfs, OpenFiles files, HandleNotes handles, Counters counters) {
+        this.ledger = ledger;
+        this.vfs = vfs;
+        this.files = files;
+        this.handles = handles;
+        this.notes = new ChangeNotes(ledger);
+        this.reported = counters.get("fuse_losses_told");
+        files.late.setObserver(this);
+        vfs.setLossObserver(this::lost);
+    }
+
+    // The verdict on a crash.
+
+    /**
+     * For a successor, before its first commit: after that, nothing shows which transaction was open at the crash. So
+     * the answer stays in the ledger until {@link #accept}, also if this daemon dies.
+     *
+     * @param firstSeq the transaction that the leader has given it. The predecessor has not committed that one
+     * @return how many inodes have lost changes
+     */
+    long assess(long firstSeq) {
+        notes.inherit(firstSeq, inos -> {
+            if (!inos.isEmpty()) {
+                ledger.set(Ledger.Word.LOST_INODES, inos.size());
+                handles.lose(inos);
+                notes.lost(WHOLE_VOLUME);
+            }
+        });
+        return ledger.get(Ledger.Word.LOST_INODES);
+    }
+
+    /** The mount goes on, whatever was lost. */
+    void accept() {
+        ledger.set(Ledger.Word.LOST_INODES, 0);
+    }
+
+    /** All changes are committed, and none is in flight. */
+    void committed() {
+        notes.committed();
+    }
+
+    // Deferred writes and failed devices.
+
+    @Override
+    public void deferred(long ino) {
+        notes.deferred(ino);
+    }
+
+    @Override
+    public void written(long ino) {
+        // First: at no moment is the inode without a note.
+        notes.wrote(ino, vfs.openTransaction());
+        notes.undeferred(ino);
+    }
+
+    @Override
+    public void lost(long ino) {
+        notes.lost(ino);
+        notes.lost(WHOLE_VOLUME);
+        handles.lose(Set.of(ino));
+    }
+
+    // Requests.
+
+    /** The request is about to be executed. */
+    void before(Exchange x) throws MalformedRequestException {
+        if (isSync(x)) {
+            syncing.get()[0] = notes.stamp(x.ino());
+        }
+    }
+
+    /** The request was executed, and has no reply yet. @return its result */
+    int after(Exchange x, int result) throws MalformedRequestException {
+        if (result >= 0) {
+            noteChanges(x);
+        }
+        // With EIO the file system has reported the same loss, unless an earlier daemon has met it.
+        if ((result >= 0 || result == EIO) && takeLoss(x)) {
+            reported.increment();
+            return EIO;
+        }
+        return result;
+    }
+
+    private void noteChanges(Exchange x) throws MalformedRequestException {
+        RequestKind kind = x.inFlight().type();
+        switch (kind.opcode()) {
+            case Opcode.FSYNC, Opcode.FSYNCDIR -> notes.synced(x.ino(), syncing.get()[0]);
+            case Opcode.WRITE -> {
+                if (isSync(x)) {
+                    notes.synced(x.ino(), syncing.get()[0]);
+                } else {
+                    notes.wrote(x.ino(), vfs.openTransaction());
+                }
+            }
+            case Opcode.OPEN -> {
+                Handle handle = files.handles.find(x.givenHandle());
+                if (handle != null && (handle.file.flags() & Modes.O_TRUNC) != 0) {
+                    changed(x.ino());
+                }
+            }
+            case Opcode.FALLOCATE -> changed(x.ino());
+            case Opcode.TMPFILE -> changed(NodeId.ino(x.givenNode()));
+            case Opcode.IOCTL -> {
+                if (!x.hasNothingToLose()) {
+                    changed(x.ino());
+                }
+            }
+            default -> {
+                if (kind.mutex() == RequestKind.Mutex.EXCLUSIVE) {
+                    // Names and attributes: of the inode, of what was made in it, of where a name has moved to.
+                    InFlight.View view = x.inFlight().view();
+                    changed(x.ino());
+                    changed(NodeId.ino(x.givenNode()));
+                    changed(view.otherNode());
+                }
+            }
+        }
+    }
+
+    /** @param ino 0 for none */
+    private void changed(long ino) {
+        if (ino != 0) {
+            notes.changed(ino, vfs.openTransaction());
+        }
+    }
+
+    /** Whether this is a sync that has to report a loss: the first of its inode, or of a file that was open then. */
+    private boolean takeLoss(Exchange x) throws MalformedRequestException {
+        int opcode = x.request().opcode();
+        if (opcode == Opcode.SYNCFS) {
+            return notes.takeLoss(WHOLE_VOLUME);
+        }
+        if (!isSync(x)) {
+            return false;
+        }
+        boolean first = notes.takeLoss(x.ino());
+        return handles.takeLoss(x.request().int64(opcode == Opcode.WRITE ? WriteIn.FH : FsyncIn.FH)) || first;
+    }
+
+    /** Whether the request syncs one inode. After writes with O_DSYNC through its pages the kernel sends an FSYNC. */
+    private boolean isSync(Exchange x) throws MalformedRequestException {
+        int opcode = x.request().opcode();
+        if (opcode != Opcode.WRITE) {
+            return opcode == Opcode.FSYNC || opcode == Opcode.FSYNCDIR;
+        }
+        if ((x.request().int32(WriteIn.FLAGS) & Modes.O_DSYNC) == 0
+                || (x.request().int32(WriteIn.WRITE_FLAGS) & WriteIn.CACHE) != 0) {
+            return false;
+        }
+        Handle handle = files.handles.find(x.request().int64(WriteIn.FH));
+        return handle != null && handle.direct;
+    }
+}

@@ -12,6 +12,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.common.ByteSizes;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
@@ -23,6 +24,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 final class StageAll {
     private static final int BATCH = 1024;
     private static final int THREADS = 8;
+    private static final int MAX_ROUNDS = 5;
     private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private enum Outcome {
@@ -76,24 +78,50 @@ final class StageAll {
         return lost;
     }
 
-    /** @return those in cold storage */
+    /**
+     * A crash of the mount's daemon can leave staged contents offline again, without an error. So a batch is done when
+     * it needs no staging after a sync.
+     *
+     * @return those in cold storage
+     */
     private List<Long> stage(ExecutorService threads, List<Long> inos)
+            throws FsException, IOException, InterruptedException {
+        List<Long> cold = new ArrayList<>();
+        List<Long> unconfirmed = inos;
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            long staged = log.get(AgentCount.FILES_STAGED);
+            unconfirmed = stageOnce(threads, unconfirmed, cold);
+            if (log.get(AgentCount.FILES_STAGED) == staged) {
+                return cold;
+            }
+            volume.sync();
+        }
+        throw new FsException(
+                Errno.EAGAIN,
+                "files go offline again while they are staged: stop the agents that release files, and try again");
+    }
+
+    /**
+     * @param cold gets those in cold storage
+     * @return those that are online now
+     */
+    private List<Long> stageOnce(ExecutorService threads, List<Long> inos, List<Long> cold)
             throws FsException, IOException, InterruptedException {
         List<Future<Outcome>> running = new ArrayList<>();
         for (long ino : inos) {
             running.add(threads.submit((Callable<Outcome>) () -> stage(ino)));
         }
-        List<Long> cold = new ArrayList<>();
+        List<Long> done = new ArrayList<>();
         for (int i = 0; i < inos.size(); i++) {
             switch (Archiver.await(running.get(i))) {
-                case DONE -> {}
+                case DONE -> done.add(inos.get(i));
                 case LOST -> lost++;
                 case COLD -> cold.add(inos.get(i));
             }
             log.progress("brought back " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
         }
-        return cold;
+        return done;
     }
 
     private Outcome stage(long ino) throws FsException, IOException {

@@ -99,6 +99,7 @@ final class FakeVolume implements Volume {
     Meanwhile meanwhile = (call, ino) -> {};
     boolean alive = true;
     int syncs;
+    volatile Runnable beforeSync = () -> {};
 
     @Nullable
     Errno stageFails;
@@ -289,6 +290,7 @@ final class FakeVolume implements Volume {
     public void sync() throws FsException {
         checkAlive();
         syncs++;
+        beforeSync.run();
     }
 
     @Override

@@ -26,4 +26,20 @@ class StageAllTest {
         assertThat(f.volume.inode(other).bytes).isEqualTo(bytes(3, 7000));
         assertThat(f.lines.toString()).contains("inode " + lost + ": object ", " is missing");
     }
+
+    @Test
+    void contentsThatACrashLeftOfflineAreStagedAgain() throws Exception {
+        AgentFixture f = new AgentFixture(dir);
+        var file = f.volume.inode(f.released(bytes(1, 5000)));
+        f.volume.beforeSync = () -> {
+            if (file.offline.isEmpty()) {
+                file.offline.set(0, file.blocks());
+                f.volume.beforeSync = () -> {};
+            }
+        };
+
+        assertThat(new StageAll(f.volume, f.sources(), f.clock, f.log).run()).isZero();
+
+        assertThat(file.offline.isEmpty()).isTrue();
+    }
 }

@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fs.Modes;
@@ -32,11 +35,7 @@ final class DeviceTurn implements AutoCloseable {
         }
         try {
             long number = (Long) Files.getAttribute(device, "unix:rdev");
-            FileChannel channel = FileChannel.open(
-                    RUN.resolve("scoutfs-mount-" + Long.toHexString(number) + ".lock"),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE,
-                    LinkOption.NOFOLLOW_LINKS);
+            FileChannel channel = openPrivate(RUN.resolve("scoutfs-mount-" + Long.toHexString(number) + ".lock"));
             // Closing the channel gives it back.
             channel.lock();
             return new DeviceTurn(channel);
@@ -44,6 +43,18 @@ final class DeviceTurn implements AutoCloseable {
             LOG.log(System.Logger.Level.DEBUG, "mounts without waiting for others: {0}", Reason.of(e));
             return new DeviceTurn(null);
         }
+    }
+
+    /** A user who can read the file can lock it, and so keep root from mounting. Earlier releases made it readable. */
+    static FileChannel openPrivate(Path file) throws IOException {
+        Set<PosixFilePermission> owner = PosixFilePermissions.fromString("rw-------");
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.setPosixFilePermissions(file, owner);
+        }
+        return FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                PosixFilePermissions.asFileAttribute(owner));
     }
 
     static boolean isBlockDevice(Path device) {

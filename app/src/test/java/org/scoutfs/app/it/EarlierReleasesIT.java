@@ -22,7 +22,7 @@ import org.scoutfs.testing.Needs;
  * list has the first commit of each format of the ledger, and the last release.
  */
 @ParameterizedClass
-@ValueSource(strings = "ef2ba5f9")
+@ValueSource(strings = "c4b7f929")
 @Tag("system")
 class EarlierReleasesIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -143,8 +143,11 @@ final class PackPruner extends Pruning {
         try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store);
             VolumeFile.State state = file.state();
-            boolean covered = record != null && record.object().version() == state.version();
-            return record != null && part.equals(record.place().in()) || !covered && version == state.version();
+            long needed = state.offline() == 0
+                    ? state.version()
+                    : Sources.released(ino, file, state, store).version();
+            boolean covered = record != null && record.object().version() == needed;
+            return record != null && part.equals(record.place().in()) || !covered && version == needed;
         } catch (FsException e) {
             if (FileArchiver.isGone(e)) {
                 // it has no name, and may get one

@@ -59,8 +59,13 @@ final class Pruner extends Pruning {
         }
         try (VolumeFile file = volume.open(name.ino(), Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.parse(file.record(store.recordName()));
-            return (record != null && record.object().equals(name))
-                    || file.state().version() == name.version();
+            if (record != null && record.object().equals(name)) {
+                return true;
+            }
+            VolumeFile.State state = file.state();
+            return state.version() == name.version()
+                    || state.offline() > 0
+                            && Sources.released(name.ino(), file, state, store).version() == name.version();
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE || e.errno() == Errno.ENOENT) {
                 return true;

@@ -89,6 +89,11 @@ final class Sources {
                 : new Released(noted.version(), noted.size(), noted.mtime());
     }
 
+    /** By the record of one store alone. */
+    static Released released(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store) throws FsException {
+        return new Sources(List.of(store)).released(ino, file, state);
+    }
+
     private static boolean isBefore(long version, long other) {
         return Long.compareUnsigned(version, other) < 0;
     }
@@ -165,8 +170,7 @@ final class Sources {
      */
     static StoredObject open(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
             throws IOException, FsException {
-        Released released = new Sources(List.of(store)).released(ino, file, state);
-        return store.open(find(ino, file, released, store, _ -> true));
+        return store.open(find(ino, file, released(ino, file, state, store), store, _ -> true));
     }
 
     private static Place find(

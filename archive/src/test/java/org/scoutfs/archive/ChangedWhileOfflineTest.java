@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,7 @@ class ChangedWhileOfflineTest {
 
     @ParameterizedTest
     @MethodSource("changes")
+    @Tag("slow")
     void theChangeIsArchivedWithoutAReader(Step change) throws Exception {
         run(_ -> {
             release();
@@ -259,6 +261,31 @@ class ChangedWhileOfflineTest {
             assertThat(record(files).object())
                     .isEqualTo(record(stores.getLast()).object());
             assertComesBackAgain();
+        });
+    }
+
+    @Test
+    void pruneKeepsTheCopyAlsoIfALateAgentHasOverwrittenItsRecord() throws Exception {
+        run(_ -> {
+            List<ArchiveRecord> old = List.of(record(stores.getFirst()), record(stores.getLast()));
+            write(0, bytes(2, 10));
+            archive();
+            release();
+            store(1);
+            for (int i = 0; i < stores.size(); i++) {
+                vfs.setxattr(
+                        ROOT,
+                        file.ino(),
+                        stores.get(i).recordName().getBytes(UTF_8),
+                        old.get(i).text().getBytes(UTF_8),
+                        0,
+                        false);
+            }
+            new Pruner(volume, stores.getFirst(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
+            new PackPruner(volume, stores.getLast(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
+            for (ArchiveStore store : stores) {
+                assertThat(verify(store, null)).isZero();
+            }
         });
     }
 

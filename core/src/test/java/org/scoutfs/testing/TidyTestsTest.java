@@ -17,7 +17,12 @@ class TidyTestsTest {
     void onlyNeedsSkips() throws IOException {
         assertThat(testsWith("\\bAssumptions\\b|TestAbortedException|@Disabled|jupiter\\.api\\.(condition|Disabled)"))
                 .as("tests that skip without Needs")
-                .containsExactlyInAnyOrder("Needs.java", "NeedsTest.java", "SeedsOnFailure.java", "TidyTestsTest.java");
+                .containsExactlyInAnyOrder(
+                        "Needs.java",
+                        "NeedsTest.java",
+                        "SeedsOnFailure.java",
+                        "TeardownAfterSkip.java",
+                        "TidyTestsTest.java");
     }
 
     @Test

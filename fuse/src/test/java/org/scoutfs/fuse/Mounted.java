@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.scoutfs.counter.Counters;
-import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.host.Host;
 import org.scoutfs.testing.Needs;
@@ -62,10 +61,6 @@ public final class Mounted implements AutoCloseable {
         public void failed(Throwable failure) {
             failed.set(failure);
         }
-    }
-
-    public static boolean canMount() {
-        return MountCalls.geteuid() == 0 && Files.isWritable(Path.of("/dev/fuse"));
     }
 
     public Client client() throws IOException, InterruptedException {

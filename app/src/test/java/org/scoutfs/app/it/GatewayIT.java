@@ -23,14 +23,20 @@ class GatewayIT {
     @TempDir
     private static Path dir;
 
+    private static boolean mounted;
+
     @BeforeAll
     static void mount() throws Exception {
         Programs.require("gcc", "truncate", "umount", "unshare");
         TestVolume.create(dir, PORT).mount("");
+        mounted = true;
     }
 
     @AfterAll
     static void unmount() throws Exception {
+        if (!mounted) {
+            return;
+        }
         try (TestVolume volume = TestVolume.existing(dir)) {
             volume.unmount();
             volume.check();

@@ -349,6 +349,7 @@
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
                             <test.skips>${test.skips}</test.skips>
+                            <test.stderr>${project.build.directory}/test-stderr.txt</test.stderr>
                         </systemPropertyVariables>
                         <environmentVariables>
                             <!-- For users other than root, too: blkid, mkfs and others work on files. -->
@@ -371,6 +372,7 @@
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
                             <test.skips>${test.skips}</test.skips>
+                            <test.stderr>${project.build.directory}/test-stderr.txt</test.stderr>
                             <!-- Where the launcher is, for tests that start real processes. -->
                             <scoutfs.root>${maven.multiModuleProjectDirectory}</scoutfs.root>
                             <!-- As the launcher has it: the JVMs of commands and daemons start faster with their parsed classes. -->

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -130,6 +131,7 @@ class TypedWordsTest {
 
     @ParameterizedTest
     @MethodSource("arguments")
+    @Tag("slow")
     void aRefusalNamesTheArgumentOrItsValue(CommandSpec command, ArgSpec argument) {
         if (NOT_RUN.contains(command.name())) {
             return;

@@ -43,7 +43,7 @@ public final class SeedsOnFailure implements AfterEachCallback, AfterAllCallback
         if (failure != null && !(failure instanceof TestAbortedException)) {
             String name = context.getRequiredTestClass().getNestHost().getName();
             String reports = name.endsWith("IT") ? "failsafe" : "surefire";
-            String file = "target/" + reports + "-reports/" + name + "-output.txt";
+            String file = "target/" + reports + "-reports/" + name + "-output.txt and target/test-stderr.txt";
             failure.addSuppressed(new Output("any output is in " + file + String.join("", seeds)));
         }
     }

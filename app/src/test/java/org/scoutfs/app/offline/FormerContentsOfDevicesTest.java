@@ -124,6 +124,11 @@ class FormerContentsOfDevicesTest {
             file.writeInt(Integer.reverseBytes(version.equals("0.90") ? 90 : 0));
             file.seek(at + 144);
             file.writeLong(Long.reverseBytes(version.equals("0.90") ? 0 : at >> 9));
+            if (!version.equals("0.90")) {
+                // The checksum, a sum of all words: newer versions of blkid verify it.
+                file.seek(at + 216);
+                file.writeInt(Integer.reverseBytes(0xa92b4efc + 1 + (int) (at >> 9)));
+            }
         }
         checkAskedForAndCleared("linux_raid_member");
     }

@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** What passes is tried again; each test has the same request fail a few times. */
+@Tag("slow")
 class S3FaultsTest extends S3Fixture {
     private static final byte[] CONTENTS = random(100_000, 1);
 

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Which requests uploads cost, and what becomes of unfinished ones. */
+@Tag("slow")
 class S3UploadsTest extends S3Fixture {
     private static final byte[] CONTENTS = random(50 * MIB, 5);
 

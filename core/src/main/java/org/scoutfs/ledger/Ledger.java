@@ -74,7 +74,9 @@ public final class Ledger {
         /** Where the kernel expects {@link Area#RINGS}; 0 without io_uring. */
         RING_ADDRESS,
         /** How many inodes have lost changes in a crash after which no daemon has served the mount yet. */
-        LOST_INODES
+        LOST_INODES,
+        /** The sum of those after which the mount went on. */
+        ACCEPTED_LOST_INODES
     }
 
     /** Texts of up to 64 KiB. */
@@ -86,7 +88,9 @@ public final class Ledger {
         /** Why the last restart has failed; empty if it has not. */
         OUTCOME,
         /** Why the last daemon has ended, if it could still say so. */
-        LAST_WORDS
+        LAST_WORDS,
+        /** Why a successor has ended the mount; empty if none has. */
+        END_REASON
     }
 
     /** Parts with a format of their own. */

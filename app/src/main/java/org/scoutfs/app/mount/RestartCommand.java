@@ -124,6 +124,11 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
                     "no scoutfs volume is mounted on " + name + "; 'scoutfs mounts' shows where they are");
         }
         RunningDaemon daemon = owner(entry, ours());
+        if (daemon == null && FuseAccess.isRoot() && MountOwner.of(entry) == null) {
+            throw new FsException(
+                    Errno.ENOTCONN,
+                    name + " has no daemon any more, and 'scoutfs status' says why: unmount it and mount it again");
+        }
         if (daemon == null) {
             throw new FsException(Errno.EPERM, name + " " + NO_DAEMON);
         }

@@ -199,7 +199,9 @@ final class Successor {
     private KernelMount judge() throws IOException {
         KernelMount kernel = KernelMount.inherit(heirlooms.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
         if (kernel == null || ledger.stage() == Ledger.Stage.ENDING) {
-            throw new GivenUp("it was unmounted");
+            // The guardian does not see the exit status of a successor that 'scoutfs restart' has asked for.
+            String reason = ledger.get(Ledger.Text.END_REASON);
+            throw new GivenUp(reason.isEmpty() ? "it was unmounted" : reason);
         }
         long now = System.nanoTime();
         if (ledger.stage() != Ledger.Stage.HANDED_OVER || !asked) {
@@ -294,10 +296,12 @@ final class Successor {
             LOG.log(System.Logger.Level.INFO, "this daemon has taken over");
             return;
         }
+        long earlier = ledger.get(Ledger.Word.ACCEPTED_LOST_INODES) - lost;
         String what = death + "; "
                 + (lost == 0
                         ? "no change was lost"
-                        : "the changes of " + files(lost) + " that were not synced are lost");
+                        : "the changes of " + files(lost) + " that were not synced are lost")
+                + (earlier == 0 ? "" : " this time, but earlier crashes have lost the changes of " + files(earlier));
         LOG.log(System.Logger.Level.WARNING, "this daemon follows one that has died: {0}", what);
         Troubles troubles = mount.counters().troubles();
         troubles.report(Trouble.RESTARTED, what);
@@ -327,6 +331,7 @@ final class Successor {
     private void announceEnd(@Nullable String reason) {
         LOG.log(System.Logger.Level.ERROR, "the mount gets no further daemon: {0}", reason);
         DeadMounts.tellGivenUp(ident(), String.valueOf(reason));
+        ledger.set(Ledger.Text.END_REASON, String.valueOf(reason));
         ledger.enter(Ledger.Stage.ENDING);
         RestartRequest.answer(ledger, "the mount has ended: " + reason);
     }

@@ -81,6 +81,9 @@ final class LostChanges implements LateStores.Observer {
 
     /** The mount goes on, whatever was lost. */
     void accept() {
+        ledger.set(
+                Ledger.Word.ACCEPTED_LOST_INODES,
+                ledger.get(Ledger.Word.ACCEPTED_LOST_INODES) + ledger.get(Ledger.Word.LOST_INODES));
         ledger.set(Ledger.Word.LOST_INODES, 0);
     }
 

@@ -27,18 +27,19 @@ class RestartIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        on-purpose    | transport=auto
-        crashes       | transport=auto
-        crashes       | transport=device,close_errors
-        lossy         | restart_with_silent_data_loss
-        lost-write    | transport=auto
-        lost-write    | exclusive,transport=device
-        lost-mode     | transport=auto
-        defect        | transport=auto
-        given-up      | exclusive
+        on-purpose      | transport=auto
+        crashes         | transport=auto
+        crashes         | transport=device,close_errors
+        lossy           | restart_with_silent_data_loss
+        lost-write      | transport=auto
+        lost-write      | exclusive,transport=device
+        lost-in-restart | transport=auto
+        lost-mode       | transport=auto
+        defect          | transport=auto
+        given-up        | exclusive
         """)
     void programsGoOn(String story, String options) throws Exception {
-        Programs.require("python3", "flock", "truncate", "umount");
+        Programs.require("python3", "pgrep", "flock", "truncate", "umount");
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             volume.mountLasting(options);
             Defect.writeJar(dir.resolve("defect.jar"));

@@ -169,6 +169,8 @@ def goes_on_after_a_loss():
     os.close(closed)
     # As the checkpointer of a database does it.
     assert [error_of(os.fsync, os.open("file3", os.O_RDONLY)) for _ in range(2)] == ["EIO", None]
+    kill()
+    assert "earlier crashes have lost the changes of 5 files" in fact("troubles"), fact("troubles")
 
 
 def overwrite_without_commit(fd):
@@ -189,11 +191,11 @@ def crashes():
     with open(meta + ".staged", "wb") as file:
         file.write(CONTENTS)
     version = succeed("stat", "-s", "data_version", mount + "/released").strip()
-    succeed("release", "-V", version, mount + "/released")
     commit()
     overwrite_without_commit(overwritten)
     os.close(os.open("overwritten", os.O_WRONLY))
     assert fact("counters/fuse_op_flush") == "0"
+    succeed("release", "-V", version, mount + "/released")
     succeed("stage", "-V", version, meta + ".staged", mount + "/released")
     succeed("usage", mount)
 
@@ -218,12 +220,26 @@ def shuts_down(change):
     assert error_of(os.mkdir, mount + "/later") in gone
     until(lambda: "has lost the changes of 1 file or directory" in scoutfs("status").stdout)
     assert "mount again" in scoutfs("status").stdout
+    assert "has no daemon any more" in scoutfs("restart", mount).stdout
 
 
-def chmod_and_sync_contents(fd):
-    overwrite_without_commit(fd)
-    os.fchmod(fd, 0o600)
-    overwrite_without_commit(fd)
+def loss_amid_a_restart():
+    fd = create("synced")
+    os.chdir("/")
+    old = fact("pid")
+    asking = subprocess.Popen([*command, "restart", mount], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    new = int(until(lambda: subprocess.run(["pgrep", "-P", old, "java"], stdout=subprocess.PIPE, check=False).stdout))
+    os.kill(new, signal.SIGSTOP)
+    commit()
+    os.write(fd, b"more")
+
+    os.kill(int(old), signal.SIGKILL)
+    os.kill(new, signal.SIGCONT)
+
+    assert error_of(os.fsync, fd) in ("ENOTCONN", "ECONNABORTED")
+    asking.communicate()
+    assert asking.returncode == 1
+    until(lambda: "has lost the changes of 1 file or directory" in scoutfs("status").stdout)
 
 
 def defect():
@@ -269,5 +285,5 @@ control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mou
                if error_of(read, path) is None and read(path).decode().strip() == mount)
 os.chdir(mount)
 {"on-purpose": on_purpose, "crashes": crashes, "lossy": goes_on_after_a_loss, "defect": defect, "releases": releases,
- "lost-write": lambda: shuts_down(lambda fd: os.write(fd, b"more")), "lost-mode": lambda: shuts_down(chmod_and_sync_contents),
- "given-up": given_up}[story]()
+ "lost-write": lambda: shuts_down(lambda fd: os.write(fd, b"more")), "lost-mode": lambda: shuts_down(lambda fd: os.fchmod(fd, 0o600)),
+ "lost-in-restart": loss_amid_a_restart, "given-up": given_up}[story]()

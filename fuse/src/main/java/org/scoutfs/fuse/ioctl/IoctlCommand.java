@@ -97,8 +97,8 @@ public enum IoctlCommand {
     /** Whether a crash can undo a change that this call has made (spec/fuse/restarts.md#lost-changes). */
     public boolean leavesChangeToLose(IoctlCall succeeded) {
         return switch (this) {
-            // The file has the same bytes either way: the archive keeps them, and a reader asks for them again.
-            case STAGE -> false;
+            // The file has the same bytes either way. They are still online, or a reader asks the archive again.
+            case STAGE, RELEASE -> false;
             // Durable on return, or not a change of the volume.
             case PUNCH_OFFLINE, RESIZE_DEVICES, DATA_WAIT_ERR -> false;
             case BULK -> BulkIoctls.changes(succeeded);

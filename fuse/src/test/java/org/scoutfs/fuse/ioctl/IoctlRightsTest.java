@@ -29,7 +29,10 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
-/** Each ioctl has a row in the table of docs/access.md, and needs what the row says. */
+/**
+ * Each ioctl has a row in the table of spec/interfaces/ioctl-semantics.md#rights-in-this-project, and needs what the
+ * row says.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class IoctlRightsTest {
     private static final int PORT = 23911;
@@ -64,16 +67,16 @@ class IoctlRightsTest {
 
     /** The column "Need" of the one row that has this text. */
     private static String need(String text) throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../docs/access.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../docs/dev/spec/interfaces/ioctl-semantics.md")).stream()
                 .filter(line -> line.startsWith("| `") && line.split("\\|", -1)[1].contains(text))
                 .toList();
-        assertThat(rows).as("rows of %s in docs/access.md", text).hasSize(1);
+        assertThat(rows).as("rows of %s in the table of rights", text).hasSize(1);
         return rows.getFirst().split("\\|", -1)[2].strip();
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BULK")
-    void ioctlNeedsWhatTheManualSays(IoctlCommand command) throws Exception {
+    void ioctlNeedsWhatTheTableSays(IoctlCommand command) throws Exception {
         MemorySegment argument = MemorySegment.ofArray(new byte[command.structureBytes()]);
         // A length of 0 would return before any check.
         switch (command) {
@@ -89,7 +92,7 @@ class IoctlRightsTest {
 
     @ParameterizedTest
     @EnumSource
-    void bulkOrderNeedsWhatTheManualSays(BulkOrder order) throws Exception {
+    void bulkOrderNeedsWhatTheTableSays(BulkOrder order) throws Exception {
         String way = switch (order) {
             case WRITE, VERIFY, SURVEY, READ, REMOVE -> "names";
             case READ_FILES, RECORD_FILES -> "inode numbers";

@@ -254,7 +254,7 @@ final class Successor {
                 + " without them");
         LOG.log(
                 System.Logger.Level.ERROR,
-                "unmount it with ''scoutfs umount'', mount it again, and repeat the work of the programs that have"
+                "unmount it with 'scoutfs umount', mount it again, and repeat the work of the programs that have"
                         + " failed");
         Thread leaving = host.threads().platform("scoutfs-leave", () -> {
             try {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.common.mounts.MountFacts;
 
 /**
  * Archiving many small files costs few requests, and their records and contents are those of files that are archived
@@ -58,17 +59,13 @@ class SmallFilesIT {
         return result.out() + result.err();
     }
 
-    private static long opens(TestVolume volume) throws IOException {
-        try (Stream<Path> mounts = Files.list(Path.of("/run/scoutfs"))) {
-            for (Path mount : mounts.toList()) {
-                if (Files.readString(mount.resolve("mountpoint"))
-                        .strip()
-                        .equals(volume.mountPoint().toString())) {
-                    return Long.parseLong(Files.readString(mount.resolve("counters/fuse_op_open"))
-                            .strip());
-                }
-            }
-        }
-        throw new AssertionError("no directory of the mount");
+    /** Other tests leave the directories of dead mounts there. */
+    private static long opens(TestVolume volume) throws IOException, InterruptedException {
+        MountFacts mount = MountFacts.all(MountFacts.RUN).stream()
+                .filter(one -> one.mountPoint().equals(volume.mountPoint().toString()))
+                .findFirst()
+                .orElseThrow();
+        Path counter = MountFacts.RUN.resolve(mount.ident()).resolve("counters/fuse_op_open");
+        return Long.parseLong(Files.readString(counter).strip());
     }
 }

@@ -89,8 +89,8 @@
         <test.assertions>-ea:org.scoutfs...</test.assertions>
         <!-- Free for the command line: mvn test -DargLine=-Dscoutfs.seed=42 -->
         <argLine/>
-        <!-- Unit test classes that run at the same time, each in a JVM of its own. -->
-        <test.forks>3</test.forks>
+        <!-- Unit test classes that run at the same time, each in a JVM of its own. Quick tests seldom wait, and each JVM has to warm up. -->
+        <test.forks>2</test.forks>
 
         <!-- The tiers of tests (CONTRIBUTING.md) as tag expressions. No test has the tag "off". -->
         <tier.quick>!slow &amp; !system</tier.quick>
@@ -451,6 +451,7 @@
             <properties>
                 <tier.quick>off</tier.quick>
                 <tier.slow>slow &amp; !system</tier.slow>
+                <test.forks>3</test.forks>
                 <style>skip</style>
             </properties>
         </profile>
@@ -460,6 +461,7 @@
             <properties>
                 <tier.quick>off</tier.quick>
                 <tier.system>system</tier.system>
+                <test.forks>3</test.forks>
                 <style>skip</style>
             </properties>
         </profile>

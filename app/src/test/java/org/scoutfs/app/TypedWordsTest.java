@@ -23,6 +23,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * capitals, or nothing at all. The model of the commands says which there are, so a new command is tested as soon as it
  * is in the table.
  */
+@Tag("slow")
 class TypedWordsTest {
     private static final String NOWHERE = "/nonexistent/place";
 
@@ -131,7 +132,6 @@ class TypedWordsTest {
 
     @ParameterizedTest
     @MethodSource("arguments")
-    @Tag("slow")
     void aRefusalNamesTheArgumentOrItsValue(CommandSpec command, ArgSpec argument) {
         if (NOT_RUN.contains(command.name())) {
             return;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.scoutfs.fuse.ArchiveMounts.BLOCK;
 
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.fs.OpenFile;
 
@@ -13,6 +14,7 @@ import org.scoutfs.fs.OpenFile;
  * Offline contents where the kernel opens files without asking, and has what is written in its pages before it is in
  * the file.
  */
+@Tag("slow")
 class ExclusiveOfflineTest {
     private static final int BLOCKS = 4;
 

@@ -37,6 +37,7 @@ import org.scoutfs.testing.Needs;
 @EnumSource(
         value = Transport.class,
         names = {"DEVICE", "IO_URING"})
+@Tag("slow")
 class LifecycleTest {
     @Parameter
     Transport transport;
@@ -329,7 +330,6 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("slow")
     void aKilledDaemonLeavesNobodyWaiting() throws Exception {
         Needs.fuse();
         Needs.compiler();

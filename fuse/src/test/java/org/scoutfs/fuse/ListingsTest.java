@@ -29,6 +29,7 @@ import org.scoutfs.format.Timespec;
 @EnumSource(
         value = Transport.class,
         names = {"DEVICE", "IO_URING"})
+@Tag("slow")
 class ListingsTest {
     private static final int MILLIS = Integer.getInteger("scoutfs.stress.millis", 3000);
     private static final long SEED = Long.getLong("scoutfs.seed", System.nanoTime());
@@ -179,7 +180,6 @@ class ListingsTest {
     }
 
     @Test
-    @Tag("slow")
     void randomChangesBesideListingsAreSeenAtOnce() throws Exception {
         System.out.println("replay with -Dscoutfs.seed=" + SEED);
         Random random = new Random(SEED);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +21,7 @@ import org.scoutfs.fuse.ArchiveMounts.Node;
  */
 @Timeout(value = 60, unit = SECONDS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class MappedFilesTest {
     private static final int PAGE = 4096;
     private static final int O_CREAT_RDWR = 0x42;

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.scoutfs.vfs.SimpleCredentials;
  * stores move them.
  */
 @Timeout(value = 60, unit = SECONDS)
+@Tag("slow")
 class SetTimesTest {
     private static final int PAGE = 4096;
     private static final int O_CREAT_RDWR = 0x42;

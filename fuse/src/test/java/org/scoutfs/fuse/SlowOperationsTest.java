@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.fs.OpenFile;
@@ -20,6 +21,7 @@ import org.scoutfs.host.WaitCause;
 
 /** What the log says of operations that wait, on two mounts of one volume; the first one leads. */
 @Timeout(value = 60, unit = SECONDS)
+@Tag("slow")
 class SlowOperationsTest {
     private static final String TOOK = " by client \\(process \\d+, user 0\\) took [\\d.]+ s, waited .*";
 

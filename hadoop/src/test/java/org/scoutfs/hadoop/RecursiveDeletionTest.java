@@ -16,9 +16,11 @@ import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hadoop's specification: "A recursive delete of a directory tree MUST be atomic". */
+@Tag("slow")
 class RecursiveDeletionTest {
     private static final int FILES = 100;
 

@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.mount.Mount;
 
 /** Programs that read much leave nothing to the garbage collector. */
+@Tag("slow")
 class AllocationTest {
     private static final int BLOCKS = 4096;
     private static final int BLOCK_BYTES = 4096;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -34,6 +35,7 @@ import org.scoutfs.mount.Mount;
  * A data device whose flush fails has lost what was written past memory: each channel that asks for durability is told
  * once.
  */
+@Tag("slow")
 class LostContentsTest {
     private static final int BLOCK = 4096;
 

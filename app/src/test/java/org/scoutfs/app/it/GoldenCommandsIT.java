@@ -265,9 +265,18 @@ class GoldenCommandsIT {
                         // see
                         // BulkIT; 'scrub' is slow on purpose, see ScrubIT; how a volume is decides how 'status' ends,
                         // see
-                        // StatusCommandTest; and 'top' goes on, see TopIT.
+                        // StatusCommandTest; 'top' goes on, see TopIT; and 'archive restore' makes files, see
+                        // RestoreIT.
                         .filter(command -> !List.of(
-                                        "archive log", "check", "copy", "remove", "repair", "scrub", "status", "top")
+                                        "archive log",
+                                        "archive restore",
+                                        "check",
+                                        "copy",
+                                        "remove",
+                                        "repair",
+                                        "scrub",
+                                        "status",
+                                        "top")
                                 .contains(command)))
                 .containsExactlyInAnyOrderElementsOf(listings.keySet());
         Map<String, Integer> counts = new TreeMap<>();

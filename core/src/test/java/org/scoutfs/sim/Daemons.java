@@ -139,7 +139,7 @@ final class Daemons {
      * @param faults is told of a dead daemon
      */
     void look(long now, Faults faults) throws Exception {
-        if (now >= endNanos) {
+        if (now >= endNanos && !node.isCut()) {
             endNanos = NEVER;
             // Swept up at the next look: one of its threads may be in a slow transfer, inside of a monitor.
             node.killDaemon();

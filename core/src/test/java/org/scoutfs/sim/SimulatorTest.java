@@ -3,6 +3,7 @@ package org.scoutfs.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 
@@ -33,6 +34,15 @@ class SimulatorTest {
                     .as("./scoutfs sim --restarts --seed %d --mounts %d --ops %d", seed + i, MOUNTS, CHANGES)
                     .isNull();
         }
+    }
+
+    /** The host loses power while the threads of its killed daemon still run. */
+    @Test
+    @Tag("slow")
+    void aHostDiesBeforeItsKilledDaemonHasEnded() throws Exception {
+        assertThat(Outcome.of(Plan.withRestarts(7718473855153L, MOUNTS, CHANGES))
+                        .finding())
+                .isNull();
     }
 
     /** So a finding can be replayed, and cut down. */

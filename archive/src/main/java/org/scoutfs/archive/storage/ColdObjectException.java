@@ -1,12 +1,7 @@
 package org.scoutfs.archive.storage;
 
-import java.io.IOException;
-
-/**
- * An object is in a class of storage from which it has to be brought back before it can be read. It has been asked for;
- * to try again later helps.
- */
-public final class ColdObjectException extends IOException {
+/** An object is in a class of storage from which it must be restored before it can be read. */
+public final class ColdObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 
     private final String name;
@@ -14,11 +9,11 @@ public final class ColdObjectException extends IOException {
     private final long aboutSeconds;
 
     /**
-     * @param sinceSeconds Unix time at which it was asked for; 0 if that is not known
+     * @param sinceSeconds Unix time at which a restore was ordered; 0 if none was, or that is not known
      * @param aboutSeconds Unix time at which it may be there; 0 if that is not known
      */
     public ColdObjectException(String name, long sinceSeconds, long aboutSeconds) {
-        super("object " + name + " is in cold storage and has been asked for");
+        super("object " + name + " is in cold storage");
         this.name = name;
         this.sinceSeconds = sinceSeconds;
         this.aboutSeconds = aboutSeconds;

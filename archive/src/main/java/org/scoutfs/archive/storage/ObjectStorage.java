@@ -21,8 +21,24 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public interface ObjectStorage extends AutoCloseable {
-    /** What is known of an object without reading it. */
-    record Info(String name, long bytes, long modifiedSeconds) {}
+    /** Folders of the objects with contents of files. Only these get a cold class; all others are control data. */
+    List<String> CONTENTS = List.of("packs/", "objects/");
+
+    /** Folder of the copies of checksum tables and pack indexes. */
+    String TABLES = "tables/";
+
+    /**
+     * What is known of an object without reading it.
+     *
+     * @param modifiedSeconds by the clock of the storage
+     * @param cold from {@link ObjectStorage#info}: it cannot be read now. In a listing: its class needs restores
+     * @param checksum of the server, as {@link Upload#checksum} gave it; empty if there is none
+     */
+    record Info(String name, long bytes, long modifiedSeconds, boolean cold, String checksum) {
+        public Info(String name, long bytes, long modifiedSeconds) {
+            this(name, bytes, modifiedSeconds, false, "");
+        }
+    }
 
     /** Receives objects. */
     @FunctionalInterface
@@ -38,6 +54,11 @@ public interface ObjectStorage extends AutoCloseable {
 
         /** Makes the object durable and visible; it replaces one of the same name. */
         void finish() throws IOException;
+
+        /** After {@link #finish}: the server's checksum of the object, one word; empty if it has none. */
+        default String checksum() {
+            return "";
+        }
 
         /** Without {@link #finish} no object is left. */
         @Override
@@ -83,6 +104,27 @@ public interface ObjectStorage extends AutoCloseable {
      * @throws java.io.EOFException if the object ends before
      */
     void read(String name, long position, ByteBuffer to) throws IOException;
+
+    /**
+     * Orders the restore of a cold object, unless one is under way. No read of {@link #CONTENTS} or {@link #TABLES}
+     * does: a restore takes hours and is billed.
+     *
+     * @throws ObjectException if the server refuses to restore this object
+     */
+    default void orderRestore(String name) throws IOException {}
+
+    /**
+     * Called before the last other copy of an object's contents is given up: makes it durable where finishing it has
+     * not, and lets the next read come from the medium and not from a cache of this host.
+     *
+     * @throws RejectedObjectException if this storage cannot promise that; the message says what to use instead
+     */
+    default void makeDurable(String name) throws IOException {}
+
+    /** Why {@link #delete} frees no space here, and what does, as a phrase; empty if it frees space. */
+    default String keepsDeleted() throws IOException {
+        return "";
+    }
 
     /** Null if there is no such object. */
     @Nullable

@@ -1,9 +1,9 @@
 package org.scoutfs.archive.store;
 
-import java.io.IOException;
+import org.scoutfs.archive.storage.ObjectException;
 
 /** An object is missing or is not what its name says. Nothing but a repair of the store helps: repeating does not. */
-public final class DamagedObjectException extends IOException {
+public final class DamagedObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 
     public DamagedObjectException(String message) {

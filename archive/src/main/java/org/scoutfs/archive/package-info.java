@@ -2,12 +2,13 @@
  * {@code scoutfs archive}: a reference archive agent. It follows what changes into a {@link org.scoutfs.archive.store
  * store}, frees the space of what is archived, and brings back what somebody waits for.
  *
- * <p>{@link org.scoutfs.archive.Volume} is all that it needs of a mount, files by inode number;
- * {@link org.scoutfs.archive.MountedVolume} does that with the ioctls of spec/interfaces/ioctls.md, so it works on a
- * mount of the kernel module as well. Per mount there is one {@link org.scoutfs.archive.AgentSession}: an
- * {@link org.scoutfs.archive.Archiver} for each store whose lock it holds, a {@link org.scoutfs.archive.Releaser}
- * beside that of the first one, and a {@link org.scoutfs.archive.Stager} in every one, since a mount tells only of
- * those who wait on itself. No locks between these: what protects is the version that each call names.
+ * <p>{@link org.scoutfs.archive.volume.Volume} is all that it needs of a mount, files by inode number;
+ * {@link org.scoutfs.archive.volume.MountedVolume} does that with the ioctls of spec/interfaces/ioctls.md, so it works
+ * on a mount of the kernel module as well. Per mount there is one {@link org.scoutfs.archive.agent.AgentSession}: an
+ * {@link org.scoutfs.archive.copy.Archiver} for each store whose lock it holds, a
+ * {@link org.scoutfs.archive.release.Releaser} beside that of the first one, and a
+ * {@link org.scoutfs.archive.stage.Stager} in every one, since a mount tells only of those who wait on itself. No locks
+ * between these: what protects is the version that each call names.
  *
  * <h2>What holds at any moment</h2>
  *

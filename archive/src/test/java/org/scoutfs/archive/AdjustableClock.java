@@ -10,11 +10,11 @@ import org.scoutfs.host.WallTime;
 public final class AdjustableClock implements HostClock {
     private long seconds = 1_000_000;
 
-    void pass(long more) {
+    public void pass(long more) {
         seconds += more;
     }
 
-    long seconds() {
+    public long seconds() {
         return seconds;
     }
 

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.Errno;
@@ -28,11 +30,11 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * that the agent relies on: versions, offline blocks that are gone when released, waits. Before each call of the agent
  * on a file the test may let something else happen to it. One thread.
  */
-final class FakeVolume implements Volume {
-    static final int BLOCK = 4096;
+public final class FakeVolume implements Volume {
+    public static final int BLOCK = 4096;
 
     /** What the agent is about to do. */
-    enum Call {
+    public enum Call {
         STATE,
         READ,
         SET_RECORD,
@@ -41,24 +43,23 @@ final class FakeVolume implements Volume {
     }
 
     /** Happens just before a call. */
-    interface Meanwhile {
+    public interface Meanwhile {
         void happens(Call call, long ino) throws FsException;
     }
 
     /** An inode. Bytes of offline blocks are zero here: who stages something wrong is found out. */
-    static final class Inode {
-        byte[] bytes = new byte[0];
-        final BitSet offline = new BitSet();
-        long version;
-        long seq;
-        Timespec mtime = Timespec.ZERO;
-        Timespec ctime = Timespec.ZERO;
+    public static final class Inode {
+        public byte[] bytes = new byte[0];
+        public final BitSet offline = new BitSet();
+        public long version;
+        public long seq;
+        public Timespec mtime = Timespec.ZERO;
+        public Timespec ctime = Timespec.ZERO;
 
-        @Nullable
-        String record;
+        public @Nullable String record;
 
         /** Those of packed stores, by name. */
-        final Map<String, String> moreRecords = new TreeMap<>();
+        public final Map<String, String> moreRecords = new TreeMap<>();
 
         @Nullable
         String record(String name) {
@@ -73,39 +74,39 @@ final class FakeVolume implements Volume {
             }
         }
 
-        boolean named = true;
-        boolean executed;
+        public boolean named = true;
+        public boolean executed;
 
-        int blocks() {
+        public int blocks() {
             return (bytes.length + BLOCK - 1) / BLOCK;
         }
     }
 
-    final Map<Long, Inode> inodes = new TreeMap<>();
-    final TreeSet<Waiting> waiting =
+    public final Map<Long, Inode> inodes = new TreeMap<>();
+    public final TreeSet<Waiting> waiting =
             new TreeSet<>(java.util.Comparator.comparingLong(Waiting::ino).thenComparingLong(Waiting::block));
-    final List<Long> failedBlocks = new ArrayList<>();
-    final List<Long> stagedOffsets = new ArrayList<>();
+    public final List<Long> failedBlocks = new ArrayList<>();
+    public final List<Long> stagedOffsets = new ArrayList<>();
     /** What became holes when it came back. */
-    final List<VolumeFile.Range> punched = new ArrayList<>();
+    public final List<VolumeFile.Range> punched = new ArrayList<>();
 
     @Nullable
-    Errno punchFails;
+    public Errno punchFails;
 
     private final AdjustableClock clock;
     private long lastSeq;
     private long lastIno = 1024;
 
-    Meanwhile meanwhile = (call, ino) -> {};
+    public Meanwhile meanwhile = (call, ino) -> {};
     boolean alive = true;
-    int syncs;
-    volatile Runnable beforeSync = () -> {};
+    public int syncs;
+    public volatile Runnable beforeSync = () -> {};
 
     @Nullable
-    Errno stageFails;
+    public Errno stageFails;
 
     /** Whether it takes many files with one call. */
-    boolean batches;
+    public boolean batches;
 
     Space space = new Space(1000L * BLOCK, 1000L * BLOCK);
 
@@ -115,14 +116,14 @@ final class FakeVolume implements Volume {
 
     // ---- what users do ----
 
-    long create(byte[] contents) {
+    public long create(byte[] contents) {
         long ino = ++lastIno;
         inodes.put(ino, new Inode());
         write(ino, contents);
         return ino;
     }
 
-    Inode inode(long ino) {
+    public Inode inode(long ino) {
         Inode inode = inodes.get(ino);
         if (inode == null) {
             throw new IllegalStateException("no inode " + ino);
@@ -131,7 +132,7 @@ final class FakeVolume implements Volume {
     }
 
     /** Replaces the contents, as after O_TRUNC, which does not wait. */
-    void write(long ino, byte[] contents) {
+    public void write(long ino, byte[] contents) {
         Inode inode = inode(ino);
         inode.bytes = contents.clone();
         inode.offline.clear();
@@ -140,7 +141,7 @@ final class FakeVolume implements Volume {
     }
 
     /** Growing by fallocate: the one change that does not wait for offline blocks and leaves the time alone. */
-    void grow(long ino, int size) {
+    public void grow(long ino, int size) {
         Inode inode = inode(ino);
         inode.bytes = Arrays.copyOf(inode.bytes, size);
         changed(ino, 1);
@@ -153,12 +154,12 @@ final class FakeVolume implements Volume {
         inode.ctime = new Timespec(clock.seconds(), 0);
     }
 
-    void unlink(long ino) {
+    public void unlink(long ino) {
         inodes.remove(ino);
     }
 
     /** Whoever reads a block waits if it is offline. */
-    void somebodyReads(long ino, long block) {
+    public void somebodyReads(long ino, long block) {
         if (inode(ino).offline.get((int) block)) {
             waiting.add(new Waiting(ino, block, 1));
         }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.KnownTree.Contents;
 import org.scoutfs.archive.KnownTree.Name;
 import org.scoutfs.archive.KnownTree.Node;
+import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Attributes;
@@ -30,7 +31,7 @@ final class SeenTree {
      * @param bytes of a regular file; null if they are offline, and nobody was to wait
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by who knows how
-    record Inode(
+    public record Inode(
             Attributes attributes,
             SortedMap<String, String> xattrs,
             @Nullable String target,

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.restore.StoredVersions;
+import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.catalog.VolumeRestore;
 import org.scoutfs.error.FsException;

@@ -1,13 +1,5 @@
 package org.scoutfs.app.archive;
 
-import org.scoutfs.archive.InitCommand;
-import org.scoutfs.archive.LogCommand;
-import org.scoutfs.archive.PruneCommand;
-import org.scoutfs.archive.ReleaseCommand;
-import org.scoutfs.archive.RunCommand;
-import org.scoutfs.archive.StageCommand;
-import org.scoutfs.archive.StatusCommand;
-import org.scoutfs.archive.VerifyCommand;
 import org.scoutfs.common.CommandWithHelp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,8 +1,8 @@
 package org.scoutfs.app.facts;
 
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.ArchiveBacklog;
-import org.scoutfs.archive.ArchiveProgress;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;

@@ -3,7 +3,7 @@ package org.scoutfs.app.metrics;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.host.WaitCause;
 

@@ -3,7 +3,7 @@ package org.scoutfs.app.facts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveBacklog;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {

@@ -1,0 +1,62 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code scoutfs archive release}. */
+@Command(
+        name = "release",
+        description = {
+            "Free the space of archived files on the data device.",
+            "A file is released only if its present version is in the archive. The exit code is 1 if a file was not"
+                    + " released."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  scoutfs archive release -p /mnt/volume --store /mnt/tape /mnt/volume/a/file",
+            "  scoutfs archive release -p /mnt/volume --store /mnt/tape /mnt/volume/a"
+        })
+public final class ReleaseCommand extends FilesCommand {
+    @Option(
+            names = {"-n", "--dry-run"},
+            description = "Only say which files it would release.")
+    private boolean dryRun;
+
+    @Override
+    String whatToName() {
+        return "name files or directories";
+    }
+
+    @Override
+    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log) throws FsException, IOException {
+        Releaser releaser = new Releaser(volume, stores, ino -> false, host.clock(), log, () -> false, dryRun);
+        AtomicBoolean complete = new AtomicBoolean(true);
+        forEachFile((file, ino) -> {
+            String problem = switch (releaser.release(ino, 0).outcome()) {
+                case RELEASED, NOTHING -> null;
+                case REFUSED -> ""; // the releaser has said why
+                case NOT_ARCHIVED -> "its present version is not archived";
+                case KEPT -> "it is being executed";
+                case CHANGED -> "it is being changed";
+            };
+            if (problem != null) {
+                complete.set(false);
+                if (!problem.isEmpty()) {
+                    log.problem(NameText.of(file) + ": " + problem);
+                }
+            }
+        });
+        return complete.get();
+    }
+}

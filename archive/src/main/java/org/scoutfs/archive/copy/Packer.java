@@ -1,0 +1,85 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Gathers small files into packs of the store, in the order in which they are given: that of their changes, and so
+ * mostly that in which they are read together again. One thread.
+ */
+final class Packer implements AutoCloseable {
+    /** A small file as it was read. */
+    record Small(long ino, VolumeFile.State state, PackWriter.Encoded object) {}
+
+    /** A small file that is in a pack. */
+    record Packed(long ino, VolumeFile.State state, Place place) {}
+
+    private final ArchiveStore store;
+    private final HostClock clock;
+    private final long delayNanos;
+    private final List<Packed> files = new ArrayList<>();
+    private @Nullable PackWriter pack;
+    private long sinceNanos;
+
+    /** @param delayNanos how long the first file of a pack may wait for others */
+    Packer(ArchiveStore store, HostClock clock, long delayNanos) {
+        this.store = store;
+        this.clock = clock;
+        this.delayNanos = delayNanos;
+    }
+
+    boolean isEmpty() {
+        return files.isEmpty();
+    }
+
+    /** Whether the pack has to be finished now. */
+    boolean isDue() {
+        PackWriter open = pack;
+        return open != null && (open.isFull() || clock.nanoTime() - sinceNanos >= delayNanos);
+    }
+
+    void add(Small file) throws IOException {
+        PackWriter open = pack;
+        if (open == null) {
+            open = store.newPack(clock.wallTime().seconds());
+            pack = open;
+            sinceNanos = clock.nanoTime();
+        }
+        files.add(new Packed(file.ino(), file.state(), open.add(file.object())));
+    }
+
+    boolean isFull() {
+        PackWriter open = pack;
+        return open != null && open.isFull();
+    }
+
+    /** Makes what was added durable. @return all of it */
+    List<Packed> finish() throws IOException {
+        PackWriter open = pack;
+        if (open == null) {
+            return List.of();
+        }
+        open.finish();
+        List<Packed> complete = List.copyOf(files);
+        close();
+        return complete;
+    }
+
+    /** Gives up what was added since the last pack. */
+    @Override
+    public void close() throws IOException {
+        PackWriter open = pack;
+        pack = null;
+        files.clear();
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package org.scoutfs.archive.release;
+
+import java.io.IOException;
+import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * Releases files that were not used for some time, without opening every file at each look. A look at all files
+ * remembers those that come due first, as many as there is room for; until the last of them is due, only these are
+ * opened. What is used after that look comes due when the same span has passed since, and then all are looked at again.
+ * A look at billions of files takes days, so it pauses each minute for the thread's other work, which is archiving. One
+ * thread.
+ */
+public final class AgedFiles {
+    /** How many are remembered. */
+    public static final int ROOM = 100_000;
+    /** All are looked at once a day in any case: clocks jump. */
+    private static final long ALL_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    private static final long TURN_SECONDS = 60;
+
+    private record Due(long nanos, long ino) {
+        boolean isBefore(long otherNanos) {
+            return nanos - otherNanos < 0;
+        }
+    }
+
+    /** A look at all files that is under way. */
+    private final class Look {
+        final PriorityQueue<Due> latestFirst = new PriorityQueue<>((a, b) -> Long.signum(b.nanos() - a.nanos()));
+        SeqEntry from = Releaser.BEGIN;
+        /** Until then no file comes due but those that are remembered. */
+        long endNanos;
+
+        Look(long endNanos) {
+            this.endNanos = endNanos;
+        }
+
+        void note(SeqEntry file, Releaser.Result result) {
+            from = Releaser.after(file);
+            Due due = due(file.ino(), result);
+            if (result.outcome() == Releaser.Outcome.KEPT && due.isBefore(endNanos)) {
+                latestFirst.add(due);
+            }
+            if (latestFirst.size() > room) {
+                endNanos = latestFirst.remove().nanos();
+            }
+        }
+    }
+
+    private final Releaser releaser;
+    private final HostClock clock;
+    private final long afterSeconds;
+    private final int room;
+    private final PriorityQueue<Due> next = new PriorityQueue<>((a, b) -> Long.signum(a.nanos() - b.nanos()));
+    private long allNanos;
+    private @Nullable Look look;
+
+    public AgedFiles(Releaser releaser, HostClock clock, long afterSeconds, int room) {
+        this.releaser = releaser;
+        this.clock = clock;
+        this.afterSeconds = afterSeconds;
+        this.room = room;
+        this.allNanos = clock.nanoTime();
+    }
+
+    /**
+     * Releases what is due.
+     *
+     * @return false: a look at all files has paused, and the next call goes on with it
+     * @throws FsException if the volume does not answer
+     * @throws IOException if the store does not
+     */
+    public boolean release() throws FsException, IOException {
+        if (clock.nanoTime() - allNanos < 0) {
+            lookAtNext();
+            return true;
+        }
+        Look all = look == null ? new Look(in(afterSeconds)) : look;
+        // After a failure it begins again: one file that always fails must not keep those before it online.
+        look = null;
+        long pauseNanos = in(TURN_SECONDS);
+        boolean complete = releaser.releaseEach(all.from, afterSeconds, (file, result) -> {
+            all.note(file, result);
+            return clock.nanoTime() - pauseNanos < 0;
+        });
+        if (complete) {
+            next.clear();
+            next.addAll(all.latestFirst);
+            allNanos = all.endNanos;
+        } else {
+            look = all;
+        }
+        return complete;
+    }
+
+    private void lookAtNext() throws FsException, IOException {
+        long now = clock.nanoTime();
+        for (Due due = next.peek(); due != null && !releaser.isStopped() && now - due.nanos() >= 0; due = next.peek()) {
+            Releaser.Result result = releaser.release(due.ino(), afterSeconds);
+            next.remove();
+            Due again = due(due.ino(), result);
+            if (result.outcome() == Releaser.Outcome.KEPT && again.isBefore(allNanos)) {
+                next.add(again);
+            }
+        }
+    }
+
+    private Due due(long ino, Releaser.Result result) {
+        return new Due(in(result.keptSeconds()), ino);
+    }
+
+    private long in(long seconds) {
+        return clock.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(seconds, ALL_SECONDS));
+    }
+}

@@ -1,0 +1,352 @@
+package org.scoutfs.archive.stage;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Brings one file back, part by part, each verified before it is written. One thread at a time; {@link #want} by any.
+ *
+ * <p>It works in slices, so that a few large files do not keep all threads from the small ones.
+ */
+final class StageJob {
+    private static final int BLOCK = 4096;
+    private static final long PART = ArchiveStore.PART_BYTES;
+    private static final int SLICE_PARTS = 32;
+    private static final int ROUNDS_MAX = 3;
+    /** At one part of a file whose version keeps rising. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    private static final long END_OF_ANY_FILE = Long.MAX_VALUE & -BLOCK;
+
+    /** How a slice ended. */
+    enum Outcome {
+        /** Nothing of the file is offline that the archive has. */
+        DONE,
+        /** There is more to do. */
+        AGAIN,
+        STOPPED
+    }
+
+    private final Volume volume;
+    private final Sources sources;
+    private final HostClock clock;
+    private final AgentLog log;
+    private final BooleanSupplier stop;
+    private final long ino;
+
+    private volatile long wantedByte;
+    private @Nullable StagePlan plan;
+    /** The version that the offline blocks are of. */
+    private long plannedVersion;
+    /** The file as it was seen last; set by each slice. */
+    @SuppressWarnings("NullAway.Init")
+    private VolumeFile.State current;
+
+    private int rounds;
+    private @Nullable String damage;
+
+    /** @param wantedByte what is needed first */
+    StageJob(
+            Volume volume,
+            Sources sources,
+            HostClock clock,
+            AgentLog log,
+            BooleanSupplier stop,
+            long ino,
+            long wantedByte) {
+        this.volume = volume;
+        this.sources = sources;
+        this.clock = clock;
+        this.log = log;
+        this.stop = stop;
+        this.ino = ino;
+        this.wantedByte = wantedByte;
+    }
+
+    long ino() {
+        return ino;
+    }
+
+    /** Somebody waits for this place. */
+    void want(long offset) {
+        wantedByte = offset;
+    }
+
+    /** Why some of it cannot come back; null if all can. */
+    @Nullable
+    String damage() {
+        return damage;
+    }
+
+    /**
+     * Does some of the work.
+     *
+     * @throws DamagedObjectException if the archive has nothing of it
+     * @throws IOException if the store does not answer
+     * @throws FsException if the volume does not take it; ESTALE if the file has no name any more, or has changed, and
+     *     then it is to be looked at again
+     */
+    Outcome slice() throws IOException, FsException {
+        try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
+            VolumeFile.State state = file.state();
+            if (!state.regular() || state.offline() == 0) {
+                return Outcome.DONE;
+            }
+            current = state;
+            Sources.Released released = sources.released(ino, file, state);
+            try (Sources.Source source = sources.open(ino, file, released, Set.of());
+                    Arena arena = Arena.ofConfined()) {
+                return slice(file, released, source, arena);
+            }
+        }
+    }
+
+    private Outcome slice(VolumeFile file, Sources.Released released, Sources.Source source, Arena arena)
+            throws IOException, FsException {
+        StoredObject object = source.object();
+        StagePlan parts = plan;
+        if (parts == null || plannedVersion != released.version()) {
+            parts = new StagePlan(PART);
+            file.offline(0, Math.min(wholeBlocks(object.size()), current.size()))
+                    .forEach(parts::add);
+            plan = parts;
+            plannedVersion = released.version();
+        }
+        MemorySegment buffer = arena.allocate(Math.min(PART, object.size() + BLOCK & -BLOCK), BLOCK);
+        for (int i = 0; i < SLICE_PARTS; i++) {
+            long wanted = wantedByte;
+            wantedByte = -1;
+            StagePlan.Parts next = parts.next(wanted);
+            if (next == null) {
+                break;
+            }
+            if (stop.getAsBoolean()) {
+                return Outcome.STOPPED;
+            }
+            parts.done(stage(file, released, source, next, buffer));
+        }
+        if (!parts.isDone()) {
+            return Outcome.AGAIN;
+        }
+        if (damage != null) {
+            return Outcome.DONE;
+        }
+        markUsed(object);
+        VolumeFile.State now = file.state();
+        if (now.offline() > 0 && source.version() == released.version()) {
+            zeroFrom(file, wholeBlocks(object.size()), buffer);
+            now = file.state();
+        }
+        if (now.offline() > 0
+                && !file.offline(0, now.size()).isEmpty()
+                && sources.released(ino, file, now).version() == released.version()) {
+            return onceMore(now);
+        }
+        log.count(AgentCount.FILES_STAGED, 1);
+        return Outcome.DONE;
+    }
+
+    /** Blocks that were allocated beyond the end held nothing. A release that was cut short leaves them offline. */
+    private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException {
+        if (punch(file, from, END_OF_ANY_FILE) || from >= current.size()) {
+            return;
+        }
+        buffer.fill((byte) 0);
+        for (VolumeFile.Range range : file.offline(from, current.size())) {
+            for (long at = range.from(); at < range.to(); at += buffer.byteSize()) {
+                stageOffline(file, at, buffer);
+            }
+        }
+    }
+
+    /** Somebody has released it while it came back. */
+    private Outcome onceMore(VolumeFile.State state) throws FsException {
+        plan = null;
+        if (++rounds < ROUNDS_MAX) {
+            return Outcome.AGAIN;
+        }
+        throw new FsException(
+                Errno.EAGAIN,
+                Counted.of(state.offline(), "block is", "blocks are") + " offline although all was staged " + rounds
+                        + " times: something else releases it");
+    }
+
+    /** The first part of some, or all those that begin them and are one hole in the archive. @return which ones */
+    private StagePlan.Parts stage(
+            VolumeFile file,
+            Sources.Released released,
+            Sources.Source source,
+            StagePlan.Parts parts,
+            MemorySegment buffer)
+            throws IOException, FsException {
+        long first = parts.first();
+        long stored = source.object().nextStored(first);
+        StagePlan.Parts hole = new StagePlan.Parts(first, Math.min(stored, parts.end()));
+        if (hole.end() > first && punch(file, hole.first() * PART, hole.end() * PART)) {
+            return hole;
+        }
+        StagePlan.Parts one = new StagePlan.Parts(first, first + 1);
+        stagePart(file, released, source, one, buffer);
+        return one;
+    }
+
+    /**
+     * Offline blocks that held nothing but zeros, as those that fallocate gave ahead, become a hole. Not possible for
+     * files that are executed or protected from change, and where blocks were half brought back.
+     */
+    private boolean punch(VolumeFile file, long from, long to) throws FsException {
+        try {
+            // the file may end within its last block
+            forEachOffline(
+                    file,
+                    from,
+                    to,
+                    range -> file.punch(current.version(), range.from(), wholeBlocks(range.to()) - range.from()));
+            return true;
+        } catch (FsException e) {
+            if (e.errno() == Errno.ESTALE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** One damaged part does not keep the others from coming back. */
+    private void stagePart(
+            VolumeFile file,
+            Sources.Released released,
+            Sources.Source source,
+            StagePlan.Parts part,
+            MemorySegment buffer)
+            throws IOException, FsException {
+        long offset = part.first() * PART;
+        MemorySegment contents;
+        try {
+            contents = read(file, released, source, part.first(), buffer);
+        } catch (DamagedObjectException e) {
+            damage = e.getMessage();
+            int failed = volume.failWaiting(ino, offset, PART);
+            log.count(AgentCount.WAITS_FAILED, failed);
+            log.problem("cannot stage part of " + volume.name(ino) + ", "
+                    + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + e.getMessage());
+            return;
+        }
+        if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
+            return;
+        }
+        // if the file has grown since, what follows in this block is zero
+        long whole = wholeBlocks(contents.byteSize());
+        buffer.asSlice(contents.byteSize(), whole - contents.byteSize()).fill((byte) 0);
+        stageOffline(file, offset, buffer.asSlice(0, whole));
+    }
+
+    /** From another store if this one does not have the part or does not answer. */
+    private MemorySegment read(
+            VolumeFile file, Sources.Released released, Sources.Source source, long part, MemorySegment buffer)
+            throws IOException, FsException {
+        try {
+            return read(source, part, buffer);
+        } catch (IOException e) {
+            IOException why = e;
+            Set<StoreSpeed> tried = new HashSet<>(Set.of(source.from()));
+            while (sources.hasOthers(tried)) {
+                Sources.Source other;
+                try {
+                    other = sources.open(ino, file, released, tried);
+                } catch (IOException none) {
+                    throw Sources.moreHopeful(why, none);
+                }
+                tried.add(other.from());
+                try (other) {
+                    return read(other, part, buffer);
+                } catch (IOException again) {
+                    why = Sources.moreHopeful(why, again);
+                }
+            }
+            throw why;
+        }
+    }
+
+    private MemorySegment read(Sources.Source source, long part, MemorySegment buffer) throws IOException {
+        long start = clock.nanoTime();
+        try {
+            MemorySegment read = source.object().readPart(part, buffer);
+            source.from().read(clock.nanoTime() - start);
+            return read;
+        } catch (DamagedObjectException e) {
+            throw e;
+        } catch (IOException e) {
+            source.from().failed();
+            throw e;
+        }
+    }
+
+    /** Only what is offline: staging would give blocks to holes. */
+    private void stageOffline(VolumeFile file, long offset, MemorySegment bytes) throws FsException {
+        forEachOffline(file, offset, offset + bytes.byteSize(), range -> {
+            long count = Math.min(range.to(), current.size()) - range.from();
+            if (count > 0) {
+                file.stage(current.version(), range.from(), bytes.asSlice(range.from() - offset, count));
+                log.count(AgentCount.BYTES_STAGED, count);
+            }
+        });
+    }
+
+    /** Brings offline blocks online, at the version of {@link #current}. */
+    @FunctionalInterface
+    private interface Fill {
+        void fill(VolumeFile.Range offline) throws FsException;
+    }
+
+    /**
+     * Goes on if the file changes in blocks that are online, as it does with each store through a mapping. The ranges
+     * are read after the version: so no block is overwritten that another thread has staged and a program has changed.
+     */
+    private void forEachOffline(VolumeFile file, long from, long to, Fill fill) throws FsException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                for (VolumeFile.Range range : file.offline(from, to)) {
+                    fill.fill(range);
+                }
+                return;
+            } catch (FsException e) {
+                if (e.errno() != Errno.ESTALE || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                current = file.state();
+                if (sources.released(ino, file, current).version() != plannedVersion) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static long wholeBlocks(long bytes) {
+        return Math.min(bytes, END_OF_ANY_FILE) + BLOCK - 1 & -BLOCK;
+    }
+
+    private void markUsed(StoredObject object) {
+        try {
+            object.used(clock.wallTime().seconds());
+        } catch (IOException e) {
+            log.problem("the store does not keep times, staged files may be released again soon: " + Reason.of(e));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.scoutfs.archive.status;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.copy.FileArchiver;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * What a store still lacks of its volume: files that have changed since the agent was there, and those that it could
+ * not archive. Of more than {@link #LOOKS} of either kind only so many are opened, and the rest is taken to be like
+ * them.
+ *
+ * @param files at most {@link #MOST} and those that could not be archived
+ * @param bytes in them
+ * @param oldestSeconds Unix time of the oldest change; of permissions too, since copies have older times of
+ *     modification. 0 if there is no file
+ * @param more the count has ended before the last changed file
+ */
+public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds, boolean more) {
+    static final int LOOKS = 200;
+    static final int MOST = 100_000;
+    private static final int BATCH = 1000;
+
+    /** Of which all files were counted. */
+    public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
+        this(fsid, files, bytes, oldestSeconds, false);
+    }
+
+    /** What stands before {@link #files} in a sentence. */
+    public String atLeast() {
+        return more ? "at least " : "";
+    }
+
+    /**
+     * Of a store.
+     *
+     * @param name a directory, or {@code s3://BUCKET/PREFIX}
+     * @param mountPoints of this host, by fsid
+     * @throws FsException if the volume of the store is not mounted here, or does not answer
+     * @throws IOException if there is no store
+     */
+    public static ArchiveBacklog of(String name, Map<Long, String> mountPoints) throws FsException, IOException {
+        try (Host host = Host.system();
+                ArchiveStore store = ArchiveStore.open(
+                        Storages.open(name, host), host.random().nextLong())) {
+            String path = mountPoints.get(store.fsid());
+            if (path == null) {
+                throw new FsException(
+                        Errno.ENOENT,
+                        "the volume of the store %s, fsid %016x, is not mounted on this host"
+                                .formatted(name, store.fsid()));
+            }
+            try (Volume volume = new MountedVolume(path)) {
+                return of(volume, store.position());
+            }
+        }
+    }
+
+    static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
+        Part again = Part.of(volume, List.copyOf(position.again()));
+        List<Long> inos = changed(volume, position);
+        Part changed = Part.of(volume, inos);
+        return new ArchiveBacklog(
+                volume.fsid(),
+                again.files + changed.files,
+                again.bytes + changed.bytes,
+                again.files == 0 || changed.files == 0
+                        ? again.oldest + changed.oldest
+                        : Math.min(again.oldest, changed.oldest),
+                inos.size() >= MOST);
+    }
+
+    private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
+        List<Long> inos = new ArrayList<>();
+        SeqEntry next = Archiver.after(position);
+        while (inos.size() < MOST) {
+            List<SeqEntry> some = volume.changed(next, BATCH);
+            if (some.isEmpty()) {
+                break;
+            }
+            some.forEach(entry -> inos.add(entry.ino()));
+            next = new SeqEntry(some.getLast().seq(), some.getLast().ino() + 1);
+        }
+        return inos;
+    }
+
+    private record Part(long files, long bytes, long oldest) {
+        /** The first one is always among those that are opened: nobody waits longer. */
+        static Part of(Volume volume, List<Long> inos) throws FsException {
+            int step = Math.max(1, (inos.size() + LOOKS - 1) / LOOKS);
+            long looks = 0;
+            long files = 0;
+            long bytes = 0;
+            long oldest = Long.MAX_VALUE;
+            for (int i = 0; i < inos.size(); i += step) {
+                looks++;
+                try (VolumeFile file = volume.open(inos.get(i), Volume.Access.READ)) {
+                    VolumeFile.State state = file.state();
+                    if (state.regular() && state.size() > 0) {
+                        files++;
+                        bytes += state.size();
+                        oldest = Math.min(oldest, state.ctime().seconds());
+                    }
+                } catch (FsException e) {
+                    if (!FileArchiver.isGone(e)) {
+                        throw e;
+                    }
+                }
+            }
+            double share = looks == 0 ? 0 : (double) inos.size() / looks;
+            return new Part(Math.round(files * share), Math.round(bytes * share), files == 0 ? 0 : oldest);
+        }
+    }
+}

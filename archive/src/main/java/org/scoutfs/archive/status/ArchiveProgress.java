@@ -1,0 +1,154 @@
+package org.scoutfs.archive.status;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.host.Host;
+
+/**
+ * Whether an agent archives into a store, and what is in its way. Asked of the store alone, so it can be had while its
+ * volume does not answer.
+ *
+ * @param fsid the volume that it belongs to
+ * @param troubles what keeps its agents from their work, in their words
+ * @param cold objects that come back from cold storage; null if there are none
+ */
+public record ArchiveProgress(
+        long fsid,
+        Agent agent,
+        Map<ArchiveTrouble, String> troubles,
+        @Nullable Cold cold) {
+    /**
+     * An agent tells of itself every ten seconds. One that has died would complain for ever; one that was to end may,
+     * until it is run again.
+     */
+    private static final long FRESH_SECONDS = 300;
+
+    public ArchiveProgress(long fsid, Agent agent) {
+        this(fsid, agent, Map.of());
+    }
+
+    public ArchiveProgress(long fsid, Agent agent, Map<ArchiveTrouble, String> troubles) {
+        this(fsid, agent, troubles, null);
+    }
+
+    /**
+     * Objects that programs wait for. Times are Unix times, 0 if not known.
+     *
+     * @param sinceSeconds when the first one was asked for
+     * @param aboutSeconds when the last one may be there
+     */
+    public record Cold(long objects, long sinceSeconds, long aboutSeconds) {
+        static @Nullable Cold of(List<Map<String, String>> told, long nowSeconds) {
+            long objects = 0;
+            long since = Long.MAX_VALUE;
+            long about = 0;
+            for (Map<String, String> agent : told) {
+                long count = number(agent, "cold_objects");
+                if (count > 0 && nowSeconds - seconds(agent) < FRESH_SECONDS) {
+                    objects += count;
+                    since = Math.min(since, number(agent, "cold_since"));
+                    about = Math.max(about, number(agent, "cold_until"));
+                }
+            }
+            return objects == 0 ? null : new Cold(objects, since, about);
+        }
+    }
+
+    /** Who archives and releases. */
+    public enum Agent {
+        /** Some agent has the store's lock. */
+        RUNNING,
+        /** The last one was to end by itself, and did. */
+        DONE,
+        /** None does, and one should. */
+        MISSING
+    }
+
+    /**
+     * Of a store.
+     *
+     * @param name a directory, or {@code s3://BUCKET/PREFIX}
+     * @throws IOException if there is no store, or it does not answer
+     */
+    public static ArchiveProgress of(String name) throws IOException {
+        try (Host host = Host.system();
+                ArchiveStore store = ArchiveStore.open(
+                        Storages.open(name, host), host.random().nextLong())) {
+            List<Map<String, String>> told = new ArrayList<>();
+            for (ArchiveStore.AgentStatus status : store.statuses()) {
+                told.add(lines(status.text()));
+            }
+            Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(told) ? Agent.DONE : Agent.MISSING;
+            return new ArchiveProgress(
+                    store.fsid(),
+                    agent,
+                    troubles(store, told, host.clock().wallTime().seconds()),
+                    Cold.of(told, host.clock().wallTime().seconds()));
+        }
+    }
+
+    private static Map<String, String> lines(String status) {
+        Map<String, String> values = new HashMap<>();
+        status.lines().forEach(line -> {
+            String[] words = line.split(" ", 2);
+            values.put(words[0], words[words.length - 1]);
+        });
+        return values;
+    }
+
+    /** An agent that cannot write into the store cannot tell either: so a full one is seen here as well. */
+    private static Map<ArchiveTrouble, String> troubles(
+            ArchiveStore store, List<Map<String, String>> told, long nowSeconds) throws IOException {
+        Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
+        if (store.storage().isFull()) {
+            found.put(ArchiveTrouble.STORE, "no space is left in it");
+        }
+        String exposure = store.exposure();
+        if (!exposure.isEmpty()) {
+            found.put(ArchiveTrouble.EXPOSED, exposure);
+        }
+        for (Map<String, String> agent : told) {
+            boolean ends = agent.getOrDefault("once", "").equals("true");
+            if (ends || nowSeconds - seconds(agent) < FRESH_SECONDS) {
+                for (ArchiveTrouble trouble : ArchiveTrouble.values()) {
+                    String text = agent.get(trouble.line());
+                    if (text != null) {
+                        found.putIfAbsent(trouble, text);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /** When an agent has told of itself; -1 if it does not say. */
+    private static long seconds(Map<String, String> told) {
+        return number(told, "time");
+    }
+
+    private static long number(Map<String, String> told, String name) {
+        String value = told.getOrDefault(name, "");
+        return value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
+    }
+
+    /** Whether the last agent that archived was run with {@code --once}. */
+    private static boolean endsByItself(List<Map<String, String>> told) {
+        long last = -1;
+        boolean once = false;
+        for (Map<String, String> agent : told) {
+            if (agent.getOrDefault("archives", "").equals("true") && seconds(agent) > last) {
+                last = seconds(agent);
+                once = agent.getOrDefault("once", "").equals("true");
+            }
+        }
+        return once;
+    }
+}

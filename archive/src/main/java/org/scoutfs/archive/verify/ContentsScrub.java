@@ -1,0 +1,176 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.common.Failures;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.Pace;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * Compares contents on the data device with the checksums that an archive store has of the same version of the same
+ * file. Changes nothing, and reads nothing that is offline: files that have changed since they were archived, or change
+ * meanwhile, are left out. One thread.
+ */
+public final class ContentsScrub implements AutoCloseable {
+    private static final int BATCH = 128;
+
+    /** After so much the caller may want to note how far it is. */
+    private static final long ENOUGH_BYTES = 64L << 20;
+
+    private static final long PART = ArchiveStore.PART_BYTES;
+    private static final int ALIGNMENT = 4096;
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final Pace pace;
+
+    ContentsScrub(Volume volume, ArchiveStore store, Pace pace) {
+        this.volume = volume;
+        this.store = store;
+        this.pace = pace;
+    }
+
+    /**
+     * @param mount path within a mount
+     * @param storePath the archive directory
+     * @throws FsException if they are none, or do not belong together
+     */
+    public static ContentsScrub open(Host host, String mount, Path storePath, Pace pace) throws FsException {
+        ArchiveStore store;
+        try {
+            store = ArchiveStore.open(storePath, host.random().nextLong());
+        } catch (IOException e) {
+            throw new FsException(Errno.ENOENT, Reason.of(e), e);
+        }
+        Volume volume = new MountedVolume(mount);
+        try {
+            Ownership.requireReader(volume, mount, store);
+        } catch (FsException e) {
+            volume.close();
+            throw e;
+        }
+        return new ContentsScrub(volume, store, pace);
+    }
+
+    /** Where a comparison of all files begins. */
+    public static SeqEntry start() {
+        return new SeqEntry(0, 0);
+    }
+
+    /**
+     * Compares the next files, in the order of their last changes.
+     *
+     * @param problems is given a sentence for each file with other contents
+     * @return where to go on; null after the last file
+     */
+    public @Nullable SeqEntry next(SeqEntry from, List<String> problems)
+            throws FsException, IOException, InterruptedException {
+        List<SeqEntry> batch = volume.changed(from, BATCH);
+        long before = pace.bytes();
+        SeqEntry next = null;
+        for (SeqEntry entry : batch) {
+            compare(entry.ino(), problems);
+            next = new SeqEntry(entry.seq(), entry.ino() + 1);
+            if (pace.bytes() - before >= ENOUGH_BYTES) {
+                break;
+            }
+        }
+        return next;
+    }
+
+    private void compare(long ino, List<String> problems) throws FsException, IOException, InterruptedException {
+        try (VolumeFile file = volume.open(ino, Volume.Access.READ_DEVICE)) {
+            VolumeFile.State state = file.state();
+            ArchiveRecord record = ArchiveRecord.of(ino, file, store);
+            boolean comparable = state.regular()
+                    && state.size() > 0
+                    && state.offline() == 0
+                    && record != null
+                    && record.covers(state);
+            if (comparable && record != null) {
+                try (StoredObject object = store.open(record.place())) {
+                    compare(record.object(), file, state, object, problems);
+                }
+            }
+        } catch (DamagedObjectException e) {
+            // What is wrong with the store is for 'scoutfs archive verify' to find.
+        } catch (FsException e) {
+            if (e.errno() == Errno.EIO) {
+                problems.add(volume.name(ino) + ": contents cannot be read: " + Failures.text(e.errno()));
+            } else if (e.errno() != Errno.ESTALE && e.errno() != Errno.ENOENT) {
+                throw new FsException(
+                        e.errno(), "cannot look at " + volume.name(ino) + ": " + Failures.text(e.errno()), e);
+            }
+        }
+    }
+
+    private void compare(
+            ObjectName name, VolumeFile file, VolumeFile.State state, StoredObject object, List<String> problems)
+            throws FsException, InterruptedException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(PART, ALIGNMENT);
+            long part = nextPart(file, object, 0);
+            while (part < object.endPart()) {
+                long from = part * PART;
+                MemorySegment contents = buffer.asSlice(0, Math.min(PART, state.size() - from));
+                pace.take(contents.byteSize());
+                // What was released meanwhile must not be read: that would bring it back.
+                boolean same = isPresent(file, state) && fill(file, from, contents) && object.matches(part, contents);
+                if (!same) {
+                    if (isPresent(file, state)) {
+                        problems.add("%s: bytes %d to %d are not those that were archived as %s"
+                                .formatted(
+                                        volume.name(name.ino()), from, from + contents.byteSize() - 1, object.where()));
+                    }
+                    return;
+                }
+                part = nextPart(file, object, part + 1);
+            }
+        }
+    }
+
+    /** The first part at or after one that is a hole neither here nor there. */
+    private static long nextPart(VolumeFile file, StoredObject object, long part) throws FsException {
+        long data = part < object.endPart() ? file.nextData(part * PART) : -1;
+        return Math.min(object.nextStored(part), data < 0 ? object.endPart() : data / PART);
+    }
+
+    /** Whether a file still has the version that is compared, and all of it is online. */
+    private static boolean isPresent(VolumeFile file, VolumeFile.State state) throws FsException {
+        VolumeFile.State now = file.state();
+        return now.version() == state.version() && now.size() == state.size() && now.offline() == 0;
+    }
+
+    private static boolean fill(VolumeFile file, long offset, MemorySegment part) throws FsException {
+        for (long done = 0; done < part.byteSize(); ) {
+            int count = file.read(offset + done, part.asSlice(done));
+            if (count == 0) {
+                return false;
+            }
+            done += count;
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        volume.close();
+    }
+}

@@ -1,0 +1,65 @@
+package org.scoutfs.archive.volume;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.scoutfs.archive.catalog.VolumeChanges;
+import org.scoutfs.catalog.CatalogSource;
+import org.scoutfs.catalog.CommittedCatalog;
+import org.scoutfs.common.DeviceErrors;
+import org.scoutfs.common.mounts.MountedDevices;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.DeviceException;
+import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.Sharing;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/** What has changed in a mounted volume, read from its metadata device beside the mounts. One thread. */
+public final class CommittedChanges implements VolumeChanges, AutoCloseable {
+    private final Host host;
+    private final BlockDevice meta;
+    private final CommittedCatalog catalog;
+
+    /**
+     * Of the volume on a device.
+     *
+     * @param host closed with this, as is the device, also if this fails
+     */
+    CommittedChanges(Host host, BlockDevice meta) throws FsException, IOException {
+        this.host = host;
+        this.meta = meta;
+        try {
+            this.catalog = new CommittedCatalog(host, meta);
+        } catch (FsException e) {
+            meta.close();
+            host.close();
+            throw e;
+        }
+    }
+
+    /** @param directory anywhere within a mount of this host */
+    static CommittedChanges of(Path directory) throws FsException, IOException, InterruptedException {
+        Path device = MountedDevices.at(directory).metaDevice();
+        Host host = Host.system();
+        try {
+            return new CommittedChanges(host, FileDevice.open(device, Access.READ_ONLY, Sharing.SHARED));
+        } catch (DeviceException e) {
+            host.close();
+            throw DeviceErrors.notOpened("metadata device", device, e);
+        }
+    }
+
+    @Override
+    public CommittedCatalog.Progress read(long afterSeq, CatalogSource.Visitor visitor)
+            throws FsException, IOException {
+        return catalog.read(afterSeq, visitor);
+    }
+
+    @Override
+    public void close() throws IOException {
+        catalog.close();
+        meta.close();
+        host.close();
+    }
+}

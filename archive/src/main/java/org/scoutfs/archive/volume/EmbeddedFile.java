@@ -1,0 +1,131 @@
+package org.scoutfs.archive.volume;
+
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Attributes;
+import org.scoutfs.fs.Modes;
+import org.scoutfs.fs.OpenFile;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.vfs.ArchiveFiles;
+import org.scoutfs.vfs.Vfs;
+
+/** An inode of an {@link EmbeddedVolume}. */
+final class EmbeddedFile implements VolumeFile {
+    private static final long BLOCK = 4096;
+    private static final int MOST_BYTES = 1 << 20;
+    /** Also what was allocated beyond the end of the file. */
+    private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
+
+    private final Vfs vfs;
+    private final OpenFile file;
+
+    /** @param file is released with this */
+    EmbeddedFile(Vfs vfs, OpenFile file) {
+        this.vfs = vfs;
+        this.file = file;
+    }
+
+    @Override
+    public State state() throws FsException {
+        Attributes now = Attempt.to("look at the file", () -> vfs.getVersions(file.ino()));
+        return new State(
+                Modes.isRegular(now.mode()),
+                now.size(),
+                now.dataVersion(),
+                now.onlineBlocks(),
+                now.offlineBlocks(),
+                now.mtime(),
+                now.ctime());
+    }
+
+    @Override
+    public int read(long offset, MemorySegment to) throws FsException {
+        if (!Thread.currentThread().isVirtual()) {
+            return Attempt.to("read the file", () -> vfs.read(file, offset, to));
+        }
+        // then another thread may read the device, which cannot use memory of this one alone
+        MemorySegment bytes = MemorySegment.ofArray(new byte[(int) Math.min(to.byteSize(), MOST_BYTES)]);
+        int count = Attempt.to("read the file", () -> vfs.read(file, offset, bytes));
+        MemorySegment.copy(bytes, 0, to, 0, count);
+        return count;
+    }
+
+    @Override
+    public long nextData(long offset) throws FsException {
+        try {
+            return vfs.seek(file, offset, Vfs.SEEK_DATA);
+        } catch (FsException e) {
+            if (e.errno() == Errno.ENXIO) {
+                return -1;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Range> offline(long from, long to) throws FsException {
+        return OfflineRanges.between(
+                from, to, (at, bytes, most) -> vfs.archiveFiles().extents(file.ino(), at, bytes, most));
+    }
+
+    @Override
+    public @Nullable String record(String name) throws FsException {
+        try {
+            return NameText.decode(vfs.getxattr(EmbeddedVolume.ROOT, file.ino(), EmbeddedVolume.bytes(name)));
+        } catch (FsException e) {
+            if (e.errno() == Errno.ENODATA) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void setRecord(String name, String text) throws FsException {
+        Attempt.to(
+                "record in the file where its contents are",
+                () -> vfs.setxattr(
+                        EmbeddedVolume.ROOT,
+                        file.ino(),
+                        EmbeddedVolume.bytes(name),
+                        EmbeddedVolume.bytes(text),
+                        0,
+                        false));
+    }
+
+    @Override
+    public void release(long version) throws FsException {
+        vfs.archiveFiles().release(file, 0, EVERYTHING, version);
+    }
+
+    @Override
+    public void stage(long version, long offset, MemorySegment bytes) throws FsException {
+        // after a part was staged, the next call reports why the rest was not
+        for (long done = 0; done < bytes.byteSize(); ) {
+            long at = offset + done;
+            MemorySegment rest = bytes.asSlice(done);
+            done += Attempt.to(
+                    "bring contents back into the file",
+                    () -> vfs.archiveFiles()
+                            .stage(
+                                    file,
+                                    version,
+                                    at,
+                                    Math.toIntExact(rest.byteSize()),
+                                    ArchiveFiles.StageSource.of(rest)));
+        }
+    }
+
+    @Override
+    public void punch(long version, long offset, long bytes) throws FsException {
+        vfs.archiveFiles().punchOffline(EmbeddedVolume.ROOT, file, offset, bytes, version, 0);
+    }
+
+    @Override
+    public void close() {
+        vfs.release(file);
+    }
+}

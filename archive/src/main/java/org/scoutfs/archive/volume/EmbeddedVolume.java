@@ -1,0 +1,154 @@
+package org.scoutfs.archive.volume;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.scoutfs.common.mounts.VolumeUsage;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Attributes;
+import org.scoutfs.fs.Modes;
+import org.scoutfs.fs.OpenFile;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.mount.Mount;
+import org.scoutfs.vfs.ArchiveFiles.Waiting;
+import org.scoutfs.vfs.ArchiveQueries;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntries;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+import org.scoutfs.vfs.SimpleCredentials;
+import org.scoutfs.vfs.Vfs;
+
+/**
+ * A volume that this process has mounted itself: the calls behind the ioctls of {@link MountedVolume}, without a
+ * kernel.
+ */
+public final class EmbeddedVolume implements Volume {
+    public static final SimpleCredentials ROOT = SimpleCredentials.root();
+
+    private static final int BLOCK = 4096;
+    private static final int GROUP = 1024;
+    private static final int ALL_OPS = 7;
+    private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
+    private static final byte[] ITSELF = {'.'};
+
+    private final Host host;
+    private final Mount mount;
+    private final Vfs vfs;
+    private final DeviceOpener meta;
+
+    /** Opens the metadata device once more, so that it shows what all hosts write. */
+    @FunctionalInterface
+    public interface DeviceOpener {
+        BlockDevice open() throws IOException;
+    }
+
+    /** @param mount stays the caller's */
+    public EmbeddedVolume(Host host, Mount mount, DeviceOpener meta) {
+        this.host = host;
+        this.mount = mount;
+        this.vfs = mount.vfs();
+        this.meta = meta;
+    }
+
+    @Override
+    public long fsid() {
+        return mount.fsid();
+    }
+
+    @Override
+    public String ident() {
+        return mount.ident();
+    }
+
+    @Override
+    public List<SeqEntry> changed(SeqEntry first, int limit) throws FsException {
+        SeqEntries found = vfs.archiveQueries().walkInodes(ArchiveQueries.INDEX_DATA_SEQ, first, LAST, limit);
+        List<SeqEntry> entries = new ArrayList<>(found.count());
+        for (int i = 0; i < found.count(); i++) {
+            entries.add(new SeqEntry(found.seqs()[i], found.inos()[i]));
+        }
+        return entries;
+    }
+
+    @Override
+    public VolumeFile open(long ino, Access access) throws FsException {
+        Attributes found = vfs.lookup(ROOT, ino, ITSELF);
+        try {
+            if (found.nlink() == 0) {
+                throw new FsException(Errno.ESTALE);
+            }
+            int flags = access == Access.WRITE ? Modes.O_RDWR : access == Access.READ_DEVICE ? Modes.O_DIRECT : 0;
+            OpenFile file = vfs.open(ROOT, ino, Modes.isRegular(found.mode()) ? flags : 0);
+            return new EmbeddedFile(vfs, file);
+        } finally {
+            // the open file keeps it
+            vfs.forget(ino, 1);
+        }
+    }
+
+    @Override
+    public List<Waiting> waiting(long afterIno, long afterBlock, int limit) throws FsException {
+        return vfs.archiveFiles().dataWaiting(0, afterIno, afterBlock, limit);
+    }
+
+    @Override
+    public int failWaiting(long ino, long offset, long count) throws FsException {
+        try {
+            return vfs.archiveFiles().dataWaitErr(ROOT, ino, offset, count, ALL_OPS, -Errno.EIO.number());
+        } catch (FsException e) {
+            if (e.errno() == Errno.ESTALE) {
+                // this mount does not have the inode in use: nobody waits
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public long[] group(long ino) throws FsException {
+        return vfs.archiveQueries().allocatedInos(ROOT, ino & -GROUP, GROUP);
+    }
+
+    @Override
+    public Space space() throws FsException {
+        VolumeUsage usage = VolumeUsage.of(vfs.details());
+        return new Space(usage.totalData() * BLOCK, usage.freeData() * BLOCK);
+    }
+
+    @Override
+    public String name(long ino) {
+        try {
+            byte[] path = vfs.archiveQueries().inoPath(ROOT, ino, 0, 0).path();
+            return "/" + NameText.decode(path);
+        } catch (FsException e) {
+            return "inode " + Long.toUnsignedString(ino);
+        }
+    }
+
+    @Override
+    public CommittedChanges changes() throws FsException, IOException {
+        return new CommittedChanges(host, meta.open());
+    }
+
+    @Override
+    public void sync() throws FsException {
+        vfs.syncfs();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return !mount.isForced();
+    }
+
+    @Override
+    public void close() {
+        // the caller has mounted it, and unmounts it
+    }
+
+    public static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

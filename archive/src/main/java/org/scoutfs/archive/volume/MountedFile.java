@@ -1,0 +1,121 @@
+package org.scoutfs.archive.volume;
+
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.common.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.StatMore;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.vfs.ArchiveFiles;
+
+/** An inode of a {@link MountedVolume}. */
+final class MountedFile implements VolumeFile {
+    private static final long BLOCK = 4096;
+    /** Also what was allocated beyond the end of the file. */
+    private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
+
+    private final MountedVolume volume;
+    private final IoctlFile file;
+    private final boolean executed;
+
+    /** @param executed it is open for reading only, since it is being executed; staging moves blocks then */
+    MountedFile(MountedVolume volume, IoctlFile file, boolean executed) {
+        this.volume = volume;
+        this.file = file;
+        this.executed = executed;
+    }
+
+    @Override
+    public State state() throws FsException {
+        StatMore more = Attempt.to("look at the file", file::statMore);
+        FileCalls.Stat stat = Attempt.to("look at the file", () -> FileCalls.stat(file));
+        return new State(
+                stat.isRegular(),
+                stat.size(),
+                more.dataVersion(),
+                more.onlineBlocks(),
+                more.offlineBlocks(),
+                stat.mtime(),
+                stat.ctime());
+    }
+
+    @Override
+    public int read(long offset, MemorySegment to) throws FsException {
+        return Attempt.to("read the file", () -> file.read(offset, to));
+    }
+
+    @Override
+    public long nextData(long offset) throws FsException {
+        return FileCalls.nextData(file, offset);
+    }
+
+    /**
+     * By ioctl and not by SEEK_DATA: through FUSE the kernel holds the lock of an inode while a write or truncate of it
+     * waits, and a seek wants that lock. The waiting operation and the agent would wait for each other.
+     */
+    @Override
+    public List<Range> offline(long from, long to) throws FsException {
+        return OfflineRanges.between(from, to, file::extents);
+    }
+
+    @Override
+    public @Nullable String record(String name) throws FsException {
+        return FileCalls.getXattr(file, name);
+    }
+
+    @Override
+    public void setRecord(String name, String text) throws FsException {
+        Attempt.to("record in the file where its contents are", () -> FileCalls.setXattr(file, name, text));
+    }
+
+    @Override
+    public void release(long version) throws FsException {
+        if (executed) {
+            throw new FsException(Errno.ETXTBSY);
+        }
+        file.release(0, EVERYTHING, version);
+    }
+
+    @Override
+    public void stage(long version, long offset, MemorySegment bytes) throws FsException {
+        if (executed) {
+            stageByMove(version, offset, bytes);
+            return;
+        }
+        for (long done = 0; done < bytes.byteSize(); ) {
+            long at = done;
+            int count = Attempt.to(
+                    "bring contents back into the file", () -> file.stage(version, offset + at, bytes.asSlice(at)));
+            if (count <= 0 || (count % BLOCK != 0 && done + count < bytes.byteSize())) {
+                throw new FsException(Errno.EIO, "the mount staged " + count + " of " + bytes.byteSize() + " bytes");
+            }
+            done += count;
+        }
+    }
+
+    @Override
+    public void punch(long version, long offset, long bytes) throws FsException {
+        if (executed) {
+            throw new FsException(Errno.ETXTBSY);
+        }
+        file.punchOffline(offset, bytes, version, 0);
+    }
+
+    private void stageByMove(long version, long offset, MemorySegment bytes) throws FsException {
+        try (IoctlFile temporary = Attempt.to("make a temporary file in the volume", volume::temporary)) {
+            for (long done = 0; done < bytes.byteSize(); ) {
+                done += temporary.write(done, bytes.asSlice(done));
+            }
+            Attempt.to(
+                    "move contents back into the file",
+                    () -> file.moveBlocks(temporary, 0, bytes.byteSize(), offset, version, ArchiveFiles.MOVE_STAGE));
+        }
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

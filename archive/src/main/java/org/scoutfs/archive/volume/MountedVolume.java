@@ -1,0 +1,184 @@
+package org.scoutfs.archive.volume;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.common.mounts.VolumeUsage;
+import org.scoutfs.common.output.ByteText;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.vfs.ArchiveFiles.Waiting;
+import org.scoutfs.vfs.ArchiveQueries;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+import org.scoutfs.vfs.VolumeDetails.StatfsMore;
+
+/** A volume through a mount of this machine, by ioctls alone; so also one of the kernel module. */
+public final class MountedVolume implements Volume {
+    private static final int BLOCK = 4096;
+    private static final int GROUP = 1024;
+    private static final long ALL_OPS = 7;
+    private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
+
+    private final IoctlFile root;
+    private final String path;
+    private final StatfsMore ids;
+    private final FileBatches batches;
+
+    /** @throws FsException ENOTTY if no volume is mounted there */
+    public MountedVolume(String path) throws FsException {
+        this.path = path;
+        this.root = IoctlFile.open(path, OpenFlags.O_RDONLY);
+        this.batches = new FileBatches(root);
+        try {
+            this.ids = root.statfsMore();
+        } catch (FsException e) {
+            root.close();
+            throw new FsException(
+                    e.errno(),
+                    "no ScoutFS volume is mounted at '" + path + "'; 'scoutfs mounts' shows where they are",
+                    e);
+        }
+    }
+
+    @Override
+    public long fsid() {
+        return ids.fsid();
+    }
+
+    @Override
+    public String ident() {
+        return "f.%06x.r.%06x".formatted(ids.fsid() >>> 40, ids.rid() >>> 40);
+    }
+
+    @Override
+    public List<SeqEntry> changed(SeqEntry first, int limit) throws FsException {
+        return root.walkInodes(ArchiveQueries.INDEX_DATA_SEQ, first, LAST, limit);
+    }
+
+    @Override
+    public VolumeFile open(long ino, Access access) throws FsException {
+        try {
+            return Attempt.to("open the file by its number", () -> openByNumber(ino, access));
+        } catch (FsException e) {
+            if (e.errno() == Errno.EPERM) {
+                throw new FsException(
+                        e.errno(),
+                        e.getMessage() + "; the agent has to run as root, and no sandbox may forbid open_by_handle_at",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private VolumeFile openByNumber(long ino, Access access) throws FsException {
+        if (access == Access.READ) {
+            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDONLY), false);
+        }
+        if (access == Access.READ_DEVICE) {
+            return new MountedFile(this, openPastCache(ino), false);
+        }
+        try {
+            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDWR), false);
+        } catch (FsException e) {
+            if (e.errno() != Errno.ETXTBSY) {
+                throw e;
+            }
+            // it is being executed: nobody may open it for writing, but blocks can be moved into it
+            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDONLY), true);
+        }
+    }
+
+    private IoctlFile openPastCache(long ino) throws FsException {
+        try {
+            return root.openInode(ino, OpenFlags.O_RDONLY | OpenFlags.O_DIRECT);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EINVAL) {
+                throw e;
+            }
+            // a mount that has no such reads, or no regular file
+            return root.openInode(ino, OpenFlags.O_RDONLY);
+        }
+    }
+
+    @Override
+    public List<SmallFile> small(List<Long> inos, String record) {
+        return batches.read(inos, record);
+    }
+
+    @Override
+    public Set<Long> setRecords(String name, List<FileRequest.Item> records) {
+        return batches.record(name, records);
+    }
+
+    /** A file without a name, for what is to be moved into another one. */
+    IoctlFile temporary() throws FsException {
+        return IoctlFile.temporary(path, 0600);
+    }
+
+    @Override
+    public List<Waiting> waiting(long afterIno, long afterBlock, int limit) throws FsException {
+        return root.dataWaiting(afterIno, afterBlock, limit);
+    }
+
+    @Override
+    public int failWaiting(long ino, long offset, long count) throws FsException {
+        try {
+            return root.dataWaitErr(ino, 0, offset, count, ALL_OPS, -Errno.EIO.number());
+        } catch (FsException e) {
+            if (e.errno() == Errno.ESTALE) {
+                // this mount does not have the inode in use: nobody waits
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public long[] group(long ino) throws FsException {
+        return root.allocatedInos(ino & -GROUP, GROUP);
+    }
+
+    @Override
+    public Space space() throws FsException {
+        VolumeUsage usage = VolumeUsage.of(root);
+        return new Space(usage.totalData() * BLOCK, usage.freeData() * BLOCK);
+    }
+
+    @Override
+    public String name(long ino) {
+        try {
+            return "/" + ByteText.decode(root.inoPath(ino, 0, 0).path());
+        } catch (FsException e) {
+            return "inode " + Long.toUnsignedString(ino);
+        }
+    }
+
+    @Override
+    public CommittedChanges changes() throws FsException, IOException, InterruptedException {
+        return CommittedChanges.of(NameText.path(path));
+    }
+
+    @Override
+    public void sync() throws FsException {
+        root.fsync();
+    }
+
+    @Override
+    public boolean isAlive() {
+        try {
+            return root.statfsMore().fsid() == ids.fsid();
+        } catch (FsException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        root.close();
+    }
+}

@@ -1,0 +1,100 @@
+package org.scoutfs.archive.volume;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.vfs.ArchiveFiles.Waiting;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * What the agent needs of a mounted volume: files by inode number, never by path, so that renames do not matter. All
+ * threads. Numbers are unsigned. Failures carry the errno of the call.
+ */
+public interface Volume extends AutoCloseable {
+    /** @param totalBytes of the data device; {@code freeBytes} of them as of the last commit */
+    record Space(long totalBytes, long freeBytes) {
+        public int usedPercent() {
+            return totalBytes == 0 ? 0 : (int) (100 - 100.0 * freeBytes / totalBytes);
+        }
+    }
+
+    long fsid();
+
+    /** Names this mount in messages and files, {@code f.FFFFFF.r.RRRRRR}. */
+    String ident();
+
+    /** Files by their latest change of contents, from a place on; only what no later call can put something before. */
+    List<SeqEntry> changed(SeqEntry first, int limit) throws FsException;
+
+    /** @throws FsException ESTALE if the inode has no name any more */
+    VolumeFile open(long ino, Access access) throws FsException;
+
+    /**
+     * Files that are small and online, read many at a time. Those that are left out are for {@link #open}.
+     *
+     * @param record name of the attribute that comes with each
+     */
+    default List<SmallFile> small(List<Long> inos, String record) throws FsException {
+        return List.of();
+    }
+
+    /**
+     * Gives many files at a time their records, if they still have the versions that are named.
+     *
+     * @return those that have them now; the others are for {@link #open}
+     */
+    default Set<Long> setRecords(String name, List<FileRequest.Item> records) throws FsException {
+        return Set.of();
+    }
+
+    /** Who waits on this mount for contents, strictly after a place, in order. */
+    List<Waiting> waiting(long afterIno, long afterBlock, int limit) throws FsException;
+
+    /** Ends the waits of this mount for a range of a file with EIO. @return how many */
+    int failWaiting(long ino, long offset, long count) throws FsException;
+
+    /** The existing inodes of the group of 1024 that an inode is in, also those without a name, ascending. */
+    long[] group(long ino) throws FsException;
+
+    Space space() throws FsException;
+
+    /** A path from the root, or {@code inode N} if there is none; for messages. */
+    String name(long ino);
+
+    /** Everything that was done through this mount is durable on return. */
+    void sync() throws FsException;
+
+    /** What changes in it, for the catalog; null if that cannot be had. */
+    default @Nullable CommittedChanges changes() throws FsException, IOException, InterruptedException {
+        return null;
+    }
+
+    /** Whether an inode can be opened: it has a name. */
+    default boolean isOpenable(long ino) {
+        try (VolumeFile _ = open(ino, Access.READ)) {
+            return true;
+        } catch (FsException e) {
+            return e.errno() != Errno.ESTALE && e.errno() != Errno.ENOENT;
+        }
+    }
+
+    /** Whether the mount answers at all. */
+    boolean isAlive();
+
+    @Override
+    void close();
+
+    /** How a file is opened. */
+    enum Access {
+        READ,
+        /** To read past the cache of the kernel; whole blocks, also where the file ends. */
+        READ_DEVICE,
+        /** Also to release and to stage. */
+        WRITE
+    }
+}

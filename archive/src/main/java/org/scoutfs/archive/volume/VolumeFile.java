@@ -1,0 +1,62 @@
+package org.scoutfs.archive.volume;
+
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.Timespec;
+
+/** An open inode. One thread. */
+public interface VolumeFile extends AutoCloseable {
+    /**
+     * What a file is at one moment. The version is read first: if a later one is the same, the size was that of this
+     * version.
+     *
+     * @param online blocks of 4 KiB on the data device
+     * @param offline blocks of 4 KiB that were released
+     */
+    record State(boolean regular, long size, long version, long online, long offline, Timespec mtime, Timespec ctime) {}
+
+    State state() throws FsException;
+
+    /** Some bytes, 0 at the end of the file; waits for offline ones. */
+    int read(long offset, MemorySegment to) throws FsException;
+
+    /**
+     * Where contents begin, offline or not, at or after an offset; -1 if there are none. May wait as long as somebody
+     * waits to change the file.
+     */
+    long nextData(long offset) throws FsException;
+
+    /**
+     * The offline parts of a range of whole blocks, or one that ends with the file, ascending. Does not wait for an
+     * operation that waits for these parts.
+     */
+    List<Range> offline(long from, long to) throws FsException;
+
+    /** Bytes from {@code from} up to {@code to}, which is not in it. */
+    public record Range(long from, long to) {}
+
+    /** The text of an attribute of the agent; null if there is none. */
+    @Nullable
+    String record(String name) throws FsException;
+
+    /** Changes neither contents, version nor the time of modification. */
+    void setRecord(String name, String text) throws FsException;
+
+    /** Frees all blocks, also beyond the end. @throws FsException ESTALE if the file is not at this version */
+    void release(long version) throws FsException;
+
+    /** Brings bytes back, invisibly. @throws FsException ESTALE if the file is not at this version */
+    void stage(long version, long offset, MemorySegment bytes) throws FsException;
+
+    /**
+     * Makes holes of offline blocks, which is what they held; whole blocks.
+     *
+     * @throws FsException ESTALE if the file is not at this version; anything else if it cannot be done with this file
+     */
+    void punch(long version, long offset, long bytes) throws FsException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,9 @@
+/**
+ * What the archive needs of a mounted volume: files by inode number. {@link org.scoutfs.archive.volume.MountedVolume}
+ * uses the ioctls of spec/interfaces/ioctls.md, so it works on a mount of the kernel module as well;
+ * {@link org.scoutfs.archive.volume.EmbeddedVolume} is a mount within this process.
+ */
+@NullMarked
+package org.scoutfs.archive.volume;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,96 @@
+package org.scoutfs.archive.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.scoutfs.archive.AgentFixture.bytes;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.stage.Stager;
+
+/**
+ * Small files share objects, and are treated the same on mounts that take many with one call and on those that do not.
+ */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
+class PackedArchiverTest {
+    @Parameter
+    private boolean batches;
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path dir;
+
+    @SuppressWarnings("NullAway.Init")
+    private AgentFixture f;
+
+    @BeforeEach
+    void make() throws Exception {
+        f = new AgentFixture(dir, true);
+        f.volume.batches = batches;
+    }
+
+    @Test
+    void allFilesArriveWhateverTheirSize() throws Exception {
+        List<Long> inos = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            inos.add(f.volume.create(bytes(i, i % 30 == 7 ? AgentFixture.PART + i : 1 + i * 100)));
+        }
+        long empty = f.volume.create(new byte[0]);
+        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(100);
+        assertThat(f.volume.inode(empty).moreRecords).isEmpty();
+        for (int i = 0; i < 100; i++) {
+            long ino = inos.get(i);
+            byte[] contents = f.volume.inode(ino).bytes;
+            assertThat(f.release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
+            Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+            assertThat(f.volume.inode(ino).bytes).isEqualTo(contents).isNotEqualTo(new byte[contents.length]);
+        }
+    }
+
+    @Test
+    void whatIsArchivedIsNotReadAgain() throws Exception {
+        f.volume.create(bytes(1, 100));
+        f.archiver().pass();
+        Files.delete(f.root.resolve("position"));
+        f.archiver().pass();
+        assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isOne();
+    }
+
+    @Test
+    void aFileThatChangesBeforeItIsRecordedComesAgain() throws Exception {
+        long ino = f.volume.create(bytes(1, 100));
+        long other = f.volume.create(bytes(2, 100));
+        boolean[] once = {true};
+        f.volume.meanwhile = (call, i) -> {
+            if (once[0] && call == FakeVolume.Call.SET_RECORD && i == ino) {
+                once[0] = false;
+                f.volume.write(i, bytes(3, 100));
+            }
+        };
+        Archiver archiver = f.archiver();
+        archiver.pass();
+        archiver.pass();
+        assertThat(f.isArchived(ino)).isTrue();
+        assertThat(f.isArchived(other)).isTrue();
+    }
+
+    @Test
+    void aVolumeThatIsGoneEndsThePassAndLosesNothing() throws Exception {
+        long ino = f.volume.create(bytes(1, 100));
+        f.archiveWithLossOfTheVolume();
+        assertThat(f.isArchived(ino)).isTrue();
+    }
+}

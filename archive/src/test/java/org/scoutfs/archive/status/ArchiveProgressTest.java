@@ -1,0 +1,77 @@
+package org.scoutfs.archive.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.status.ArchiveProgress.Agent;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+
+/** Others see whether somebody archives, and do not disturb him. */
+class ArchiveProgressTest {
+    private static final long FSID = 7;
+
+    @TempDir
+    private Path dir;
+
+    private Agent agent() throws IOException {
+        return ArchiveProgress.of(dir.toString()).agent();
+    }
+
+    @Test
+    void agentIsMissedUnlessItWasToEnd() throws Exception {
+        ArchiveStore.create(dir, 1, FSID);
+        assertThat(ArchiveProgress.of(dir.toString())).isEqualTo(new ArchiveProgress(FSID, Agent.MISSING));
+
+        ArchiveStore store = ArchiveStore.open(dir, 1);
+        try (ObjectStorage.Held _ = store.tryLock()) {
+            assertThat(agent()).isEqualTo(Agent.RUNNING);
+        }
+        assertThat(agent()).isEqualTo(Agent.MISSING);
+
+        store.saveStatus("f.1.r.1", "time 100\narchives true\nonce true\n");
+        store.saveStatus("f.1.r.2", "time 300\narchives false\nonce false\n");
+        assertThat(agent()).isEqualTo(Agent.DONE);
+        store.saveStatus("f.1.r.3", "time 200\narchives true\n");
+        assertThat(agent()).isEqualTo(Agent.MISSING);
+    }
+
+    @Test
+    void whatKeepsAgentsFromTheirWorkIsTold() throws Exception {
+        ArchiveStore.create(dir, 1, FSID);
+        ArchiveStore store = ArchiveStore.open(dir, 1);
+        long now = System.currentTimeMillis() / 1000;
+        store.saveStatus("f.1.r.1", "time 100\nonce false\nlost_problem of an agent that has died\n");
+        assertThat(ArchiveProgress.of(dir.toString()).troubles()).isEmpty();
+
+        store.saveStatus("f.1.r.2", "time " + now + "\nonce false\nstore_problem No space left on device\n");
+        store.saveStatus("f.1.r.3", "time 100\nonce true\narchiving_problem /a: no permission\n");
+        assertThat(ArchiveProgress.of(dir.toString()).troubles())
+                .containsExactly(
+                        Map.entry(ArchiveTrouble.STORE, "No space left on device"),
+                        Map.entry(ArchiveTrouble.ARCHIVING, "/a: no permission"));
+    }
+
+    @Test
+    void emptyPlaceIsNoStore() {
+        assertThatThrownBy(this::agent).isInstanceOf(IOException.class).hasMessageContaining("no archive store");
+    }
+
+    @Test
+    void objectsThatComeFromColdStorageAreCounted() throws Exception {
+        ArchiveStore.create(dir, 1, FSID);
+        ArchiveStore store = ArchiveStore.open(dir, 1);
+        assertThat(ArchiveProgress.of(dir.toString()).cold()).isNull();
+        long now = System.currentTimeMillis() / 1000;
+        store.saveStatus("f.1.r.1", "time " + now + "\ncold_objects 2\ncold_since 500\ncold_until 900\n");
+        store.saveStatus("f.1.r.2", "time " + now + "\ncold_objects 1\ncold_since 400\ncold_until 800\n");
+        store.saveStatus("f.1.r.3", "time 100\ncold_objects 7\ncold_since 1\ncold_until 9000\n");
+        assertThat(ArchiveProgress.of(dir.toString()).cold()).isEqualTo(new ArchiveProgress.Cold(3, 400, 900));
+    }
+}

@@ -1,0 +1,24 @@
+package org.scoutfs.archive.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.libc.OpenFlags;
+
+class FileBatchesTest {
+    /** As with a daemon of an earlier release. */
+    @Test
+    void whereBatchesAreUnknownAllFilesAreLeftOut(@TempDir Path dir) throws Exception {
+        try (IoctlFile other = IoctlFile.open(dir.toString(), OpenFlags.O_RDONLY)) {
+            FileBatches batches = new FileBatches(other);
+            assertThat(batches.read(List.of(1L, 2L), "scoutfs.hide.x")).isEmpty();
+            assertThat(batches.record("scoutfs.hide.x", List.of(new FileRequest.Item(1, 1, new byte[1]))))
+                    .isEmpty();
+        }
+    }
+}

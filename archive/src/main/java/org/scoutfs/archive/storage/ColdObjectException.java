@@ -13,7 +13,12 @@ public final class ColdObjectException extends ObjectException {
      * @param aboutSeconds Unix time at which it may be there; 0 if that is not known
      */
     public ColdObjectException(String name, long sinceSeconds, long aboutSeconds) {
-        super("object " + name + " is in cold storage");
+        this(name, sinceSeconds, aboutSeconds, "");
+    }
+
+    /** @param advice ends the message */
+    public ColdObjectException(String name, long sinceSeconds, long aboutSeconds, String advice) {
+        super("object " + name + " is in cold storage" + advice);
         this.name = name;
         this.sinceSeconds = sinceSeconds;
         this.aboutSeconds = aboutSeconds;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.Errno;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -221,15 +222,33 @@ public final class DirectoryStorage implements ObjectStorage {
 
         @Override
         public void write(ByteBuffer bytes) throws IOException {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
+            try {
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+            } catch (IOException e) {
+                throw classified(e);
             }
+        }
+
+        /** Java gives no error numbers, only their texts. */
+        private IOException classified(IOException failure) {
+            return Errno.EFBIG.text().equals(failure.getMessage())
+                    ? new RejectedObjectException("cannot write " + NameText.of(file)
+                            + ": its file system or the process's limit allows no file so large:"
+                            + " split the file, or use another store")
+                    : failure;
         }
 
         @Override
         public void finish() throws IOException {
-            channel.force(true);
-            channel.close();
+            try {
+                channel.force(true);
+                channel.close();
+            } catch (IOException e) {
+                // network file systems report errors of writes here
+                throw classified(e);
+            }
             Durable.makeFolder(file.getParent(), root);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             Durable.syncFolder(file.getParent());

@@ -37,12 +37,30 @@ abstract class ObjectStorageContract {
             ObjectStorage.Info info = reader.info("packs/00/one");
             assertThat(info).isNotNull();
             assertThat(info.bytes()).isEqualTo(contents.length);
+            assertThat(info.checksum()).isEqualTo(upload.checksum());
+            assertThat(info.cold()).isFalse();
             ByteBuffer end = ByteBuffer.allocate(5);
             reader.read("packs/00/one", contents.length - 5, end);
             assertThat(end.array())
                     .isEqualTo(java.util.Arrays.copyOfRange(contents, contents.length - 5, contents.length));
             assertThatThrownBy(() -> reader.read("packs/00/one", contents.length - 4, ByteBuffer.allocate(5)))
                     .isInstanceOf(EOFException.class);
+        }
+    }
+
+    @Test
+    void aSmallObjectKeepsTheChecksumOfItsUpload() throws IOException {
+        try (ObjectStorage storage = storage();
+                ObjectStorage.Upload upload = storage.create("packs/a", 3)) {
+            upload.write(ByteBuffer.wrap(text("abc")));
+            upload.finish();
+            storage.makeDurable("packs/a");
+            List<ObjectStorage.Info> infos = new ArrayList<>();
+            storage.forEach("packs/", infos::add);
+            infos.add(storage.info("packs/a"));
+            assertThat(infos)
+                    .extracting(ObjectStorage.Info::checksum)
+                    .containsExactly(upload.checksum(), upload.checksum());
         }
     }
 

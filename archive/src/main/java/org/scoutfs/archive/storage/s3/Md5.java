@@ -31,6 +31,6 @@ record Md5(byte[] bytes) {
 
     /** Of a part, or of an object that one request wrote; never if the server encrypts with keys from elsewhere. */
     boolean isOf(String etag) {
-        return etag.replace("\"", "").equalsIgnoreCase(hex());
+        return ETags.normal(etag).equals(hex());
     }
 }

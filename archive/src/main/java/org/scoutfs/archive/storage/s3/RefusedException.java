@@ -28,6 +28,11 @@ final class RefusedException extends IOException {
         return status;
     }
 
+    /** The server fails or is too busy, whatever the request is about. */
+    boolean isOverload() {
+        return S3Failure.passes(status, code);
+    }
+
     /** Answers to HEAD have no code. */
     boolean isMissingObject() {
         return code.equals("NoSuchKey") || code.isEmpty() && status == 404;

@@ -60,7 +60,16 @@ record S3Failure(
                     ? find(UnknownHostException.class) == null && !isCertificate() && !isPlainText()
                     : !isWithoutCredentials();
         }
+        return passes(status, code);
+    }
+
+    /** The same, of an answer. */
+    static boolean passes(int status, String code) {
         return PASSING.contains(code) || PASSING_STATUS.contains(status) && !code.equals(NO_EXPEDITED);
+    }
+
+    boolean isTooLarge() {
+        return code.equals("EntityTooLarge") || status == 413;
     }
 
     boolean isCertificate() {

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.scoutfs.archive.storage.RejectedObjectException;
 import software.amazon.awssdk.services.s3.model.CompletedMultipartUpload;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.Part;
 
 /** One upload in parts, new or taken up where another process has left it. One thread. */
@@ -34,7 +37,7 @@ final class S3Parts {
     void send(byte[] part, int length) throws IOException {
         int number = sent.size() + 1;
         if (number > PartSizes.MOST_PARTS) {
-            throw new IOException("object " + name + " is longer than was said when it was begun");
+            throw new RejectedObjectException("object " + name + " is longer than was said when it was begun");
         }
         Md5 digest = Md5.of(part, length);
         Part same = there.get(number);
@@ -60,25 +63,34 @@ final class S3Parts {
                                 .eTag());
     }
 
-    void finish() throws IOException {
+    /** @return the normal ETag of the object */
+    String finish() throws IOException {
         CompletedMultipartUpload all =
                 CompletedMultipartUpload.builder().parts(sent).build();
+        AtomicInteger tries = new AtomicInteger();
         try {
-            bucket.requests()
-                    .send(
-                            "finish " + bucket.place(name),
-                            () -> bucket.client()
-                                    .completeMultipartUpload(request -> request.bucket(bucket.bucket())
-                                            .key(bucket.key(name))
-                                            .uploadId(uploadId)
-                                            .multipartUpload(all)));
+            bucket.requests().send("finish " + bucket.place(name), () -> {
+                tries.incrementAndGet();
+                return bucket.client()
+                        .completeMultipartUpload(request -> request.bucket(bucket.bucket())
+                                .key(bucket.key(name))
+                                .uploadId(uploadId)
+                                .multipartUpload(all));
+            });
         } catch (RefusedException e) {
-            // An answer may have been lost, and the request was sent again.
-            if (e.status() != 404 || !isThere()) {
+            // An answer may have been lost, and the request was sent again. If not, what is there is an older object.
+            if (e.status() != 404 || tries.get() == 1 || !isThere()) {
                 throw e;
             }
         }
+        // A server's answer above may have another ETag than the object has from now on.
+        HeadObjectResponse object = bucket.head(name);
+        if (object.contentLength() != bytes) {
+            throw new IOException("the server made " + object.contentLength() + " bytes of the " + bytes
+                    + " that were sent for " + bucket.place(name));
+        }
         atEnd.run();
+        return ETags.normal(object.eTag());
     }
 
     private boolean isThere() throws IOException {

@@ -85,6 +85,7 @@ final class S3Reasons {
             case 301, 307 -> region(failure);
             case 403 ->
                 "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'" + words(failure);
+            case 413 -> "the request is larger than " + server + " or a proxy before it takes" + words(failure);
             case 507 -> "the disks of " + server + " are full" + words(failure);
             default -> server + " answers with status " + failure.status() + words(failure);
         };

@@ -3,6 +3,7 @@ package org.scoutfs.archive.storage.s3;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 import software.amazon.awssdk.core.exception.AbortedException;
@@ -57,6 +58,7 @@ final class S3Requests {
     /**
      * @param what completes "cannot ..."
      * @throws RefusedException if the server has answered, and will not answer otherwise soon
+     * @throws RejectedObjectException if the object is too large for it
      */
     <T> T send(String what, Request<T> request) throws IOException {
         long begin = clock.nanoTime();
@@ -89,6 +91,9 @@ final class S3Requests {
 
     private IOException exception(String what, S3Failure failure) {
         String message = "cannot " + what + ": " + reasons.of(failure);
+        if (failure.isTooLarge()) {
+            return new RejectedObjectException(message);
+        }
         return failure.status() == 0
                 ? new IOException(message, failure.cause())
                 : new RefusedException(message, failure.code(), failure.status(), failure.cause());

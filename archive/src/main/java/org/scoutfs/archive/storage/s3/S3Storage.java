@@ -17,9 +17,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** An S3 bucket, or what is under a prefix in one. */
 public final class S3Storage implements ObjectStorage {
-    /** Folders of objects that have a class of their own, since nobody reads them but to bring a file back. */
-    private static final List<String> CONTENTS = List.of("packs/", "objects/");
-
     private final String location;
     private final S3Bucket bucket;
     private final UnfinishedUploads unfinished;
@@ -127,7 +124,16 @@ public final class S3Storage implements ObjectStorage {
         if (refused.isMissingObject()) {
             return missing(name);
         }
-        return refused.code().equals(ColdObjects.CODE) ? cold.ask(name) : refused;
+        return refused.code().equals(ColdObjects.CODE) ? cold.refused(name) : refused;
+    }
+
+    @Override
+    public void orderRestore(String name) throws IOException {
+        try {
+            cold.order(name);
+        } catch (RefusedException e) {
+            throw e.isMissingObject() ? missing(name) : e;
+        }
     }
 
     private NoSuchFileException missing(String name) {
@@ -139,7 +145,12 @@ public final class S3Storage implements ObjectStorage {
         try {
             HeadObjectResponse object = bucket.head(name);
             bucketIsKnown = true;
-            return new Info(name, object.contentLength(), object.lastModified().getEpochSecond());
+            return new Info(
+                    name,
+                    object.contentLength(),
+                    object.lastModified().getEpochSecond(),
+                    ColdObjects.isCold(object),
+                    ETags.normal(object.eTag()));
         } catch (RefusedException e) {
             if (!e.isMissingObject() || !bucketIsKnown) {
                 // Answers to HEAD have no words. If the bucket does not work, this throws one that has.
@@ -160,13 +171,20 @@ public final class S3Storage implements ObjectStorage {
             page = page(prefix, page == null ? null : page.nextContinuationToken(), null);
             for (S3Object object : page.contents()) {
                 String name = bucket.object(object.key());
-                if (name != null
-                        && !visitor.visit(new Info(
-                                name, object.size(), object.lastModified().getEpochSecond()))) {
+                if (name != null && !visitor.visit(info(name, object))) {
                     return;
                 }
             }
         } while (Boolean.TRUE.equals(page.isTruncated()));
+    }
+
+    private static Info info(String name, S3Object object) {
+        return new Info(
+                name,
+                object.size(),
+                object.lastModified().getEpochSecond(),
+                ColdObjects.needsRestores(object.storageClassAsString()),
+                ETags.normal(object.eTag()));
     }
 
     private ListObjectsV2Response page(String prefix, @Nullable String token, @Nullable Integer most)

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.RejectedObjectException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
@@ -24,6 +25,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private @Nullable S3Parts parts;
     private boolean failed;
     private boolean finished;
+    private String checksum = "";
 
     S3Upload(
             S3Bucket bucket,
@@ -60,7 +62,12 @@ final class S3Upload implements ObjectStorage.Upload {
         if (parts == null) {
             parts = unfinished.take(name, storageClass);
         }
-        parts.send(part, filled);
+        try {
+            parts.send(part, filled);
+        } catch (RejectedObjectException e) {
+            failed = false;
+            throw e;
+        }
         filled = 0;
         failed = false;
     }
@@ -68,20 +75,30 @@ final class S3Upload implements ObjectStorage.Upload {
     @Override
     public void finish() throws IOException {
         if (parts == null) {
-            bucket.put(name, part, filled, this::setClass);
+            checksum = ETags.normal(bucket.put(name, part, filled, this::setClass));
         } else {
             sendPart();
             failed = true;
-            parts.finish();
+            try {
+                checksum = parts.finish();
+            } catch (RejectedObjectException e) {
+                failed = false;
+                throw e;
+            }
         }
         finished = true;
+    }
+
+    @Override
+    public String checksum() {
+        return checksum;
     }
 
     private void setClass(PutObjectRequest.Builder request) {
         request.storageClass(storageClass);
     }
 
-    /** If the server did not work, what it has got stays for the next try. */
+    /** If the server did not work, what it has got stays for the next try. Parts of a rejected object go. */
     @Override
     public void close() throws IOException {
         if (parts != null && !finished) {

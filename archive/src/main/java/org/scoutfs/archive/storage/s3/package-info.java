@@ -16,8 +16,9 @@
  * <pre>
  * call              requests
  * put, small create PUT with Content-MD5
- * create            list uploads; list parts, or begin; PUT for each part; finish
+ * create            list uploads; list parts, or begin; PUT for each part; finish; HEAD
  * get, read         GET
+ * orderRestore      HEAD, POST; none while the order is not due
  * info              HEAD
  * forEach           list, for each 1000 objects
  * delete            one for each 1000 objects

@@ -20,10 +20,15 @@ final class ColdClass {
     private volatile String lastWish = "";
 
     ColdClass(FaultyServer server, String storageClass) {
+        this(server, storageClass, "packs/");
+    }
+
+    /** @param prefix of the names of the objects that are cold */
+    ColdClass(FaultyServer server, String storageClass, String prefix) {
         this.server = server;
         this.storageClass = storageClass;
-        server.answer(Integer.MAX_VALUE, "GET", "/p/packs/", this::get);
-        server.answer(Integer.MAX_VALUE, "HEAD", "/p/packs/", this::head);
+        server.answer(Integer.MAX_VALUE, "GET", "/p/" + prefix, this::get);
+        server.answer(Integer.MAX_VALUE, "HEAD", "/p/" + prefix, this::head);
         server.answer(Integer.MAX_VALUE, "POST", "restore", this::restore);
     }
 
@@ -43,6 +48,12 @@ final class ColdClass {
 
     private HttpMessage head(HttpMessage request) throws IOException {
         HttpMessage answer = server.forward(request).with("x-amz-storage-class: " + storageClass);
+        if (storageClass.equals("INTELLIGENT_TIERING")) {
+            if (state(request) == State.THERE) {
+                return answer;
+            }
+            answer = answer.with("x-amz-archive-status: ARCHIVE_ACCESS");
+        }
         return switch (state(request)) {
             case AWAY -> answer;
             case ASKED_FOR -> answer.with("x-amz-restore: ongoing-request=\"true\"");
@@ -54,6 +65,9 @@ final class ColdClass {
     private HttpMessage restore(HttpMessage request) {
         wishes.incrementAndGet();
         lastWish = new String(request.body(), java.nio.charset.StandardCharsets.UTF_8);
+        if (storageClass.equals("DEEP_ARCHIVE") && lastWish.contains("Expedited")) {
+            return HttpMessage.error(400, "InvalidArgument", "");
+        }
         return objects.putIfAbsent(key(request), State.ASKED_FOR) == null
                 ? HttpMessage.answer(202, "")
                 : HttpMessage.error(409, "RestoreAlreadyInProgress", "");

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Objects in classes from which they have to be brought back. */
@@ -16,8 +20,90 @@ import org.scoutfs.archive.storage.ObjectStorage;
 class ColdObjectsTest extends S3Fixture {
     private static final byte[] CONTENTS = random(1000, 1);
 
-    private static ColdObjectException refused(ObjectStorage storage, String name) {
+    /** Orders its restore first. */
+    private static ColdObjectException refused(ObjectStorage storage, String name) throws IOException {
+        storage.orderRestore(name);
         return catchThrowableOfType(ColdObjectException.class, () -> read(storage, name, 10));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"packs/1", "objects/1", "tables/1"})
+    void readsOfContentsOrderNoRestore(String name) throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            write(storage, name, CONTENTS);
+            ColdClass cold = new ColdClass(faulty, "GLACIER", name);
+            assertThatThrownBy(() -> read(storage, name, 10)).isInstanceOf(ColdObjectException.class);
+            assertThatThrownBy(() -> storage.get(name)).isInstanceOf(ColdObjectException.class);
+            assertThat(cold.wishes()).isZero();
+            assertThat(storage.awaited()).isEmpty();
+        }
+    }
+
+    @Test
+    void coldControlDataIsRestoredAndTheRuleIsBlamed() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            storage.put("store", CONTENTS);
+            ColdClass cold = new ColdClass(faulty, "GLACIER", "store");
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> storage.get("store"))
+                        .isInstanceOf(ColdObjectException.class)
+                        .hasMessageContainingAll("restore is ordered", "lifecycle rule to objects/ and packs/");
+            }
+            assertThat(cold.wishes()).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GLACIER", "DEEP_ARCHIVE", "INTELLIGENT_TIERING"})
+    void infoSaysWhetherAnObjectCanBeReadNow(String storageClass) throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            write(storage, "packs/1", CONTENTS);
+            assertThat(storage.info("packs/1").cold()).isFalse();
+            ColdClass cold = new ColdClass(faulty, storageClass);
+            assertThat(storage.info("packs/1").cold()).isTrue();
+            storage.orderRestore("packs/1");
+            assertThat(storage.info("packs/1").cold()).isTrue();
+            cold.arrive();
+            assertThat(storage.info("packs/1").cold()).isFalse();
+        }
+    }
+
+    @Test
+    void aRestoredObjectIsNotOrderedAgain() throws IOException {
+        try (ObjectStorage one = client.open(store);
+                ObjectStorage other = client.open(store)) {
+            write(one, "packs/1", CONTENTS);
+            ColdClass cold = new ColdClass(faulty, "GLACIER");
+            one.orderRestore("packs/1");
+            cold.arrive();
+            other.orderRestore("packs/1");
+            assertThat(cold.wishes()).isEqualTo(1);
+            assertThatThrownBy(() -> other.orderRestore("packs/2")).isInstanceOf(NoSuchFileException.class);
+        }
+    }
+
+    @Test
+    void deepArchiveGetsItsFastestTierInsteadOfExpedited() throws IOException {
+        try (ObjectStorage storage = client.open(store + "?restore-tier=Expedited")) {
+            write(storage, "packs/1", CONTENTS);
+            ColdClass cold = new ColdClass(faulty, "DEEP_ARCHIVE");
+            assertThat(refused(storage, "packs/1").aboutSeconds())
+                    .isEqualTo(clock.wallTime().seconds() + TimeUnit.HOURS.toSeconds(12));
+            assertThat(cold.lastWish()).contains("<Tier>Standard</Tier>");
+        }
+    }
+
+    @Test
+    void aRefusedRestoreIsAFailureOfTheObjectAndAnOutageIsNot() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            write(storage, "packs/1", CONTENTS);
+            faulty.answer(1, "POST", "restore", request -> HttpMessage.error(403, "AccessDenied", ""));
+            faulty.answer(100, "POST", "restore", request -> HttpMessage.error(503, "SlowDown", ""));
+            new ColdClass(faulty, "GLACIER");
+            assertThatThrownBy(() -> storage.orderRestore("packs/1")).isInstanceOf(ObjectException.class);
+            assertThatThrownBy(() -> storage.orderRestore("packs/1")).isNotInstanceOf(ObjectException.class);
+            assertThat(storage.awaited()).isEmpty();
+        }
     }
 
     @Test
@@ -98,7 +184,9 @@ class ColdObjectsTest extends S3Fixture {
                     "restore",
                     request -> HttpMessage.error(503, "GlacierExpeditedRetrievalNotAvailable", ""));
             new ColdClass(faulty, "GLACIER");
-            assertThatThrownBy(() -> read(storage, "packs/1", 10)).hasMessageContaining("use --restore-tier Standard");
+            assertThatThrownBy(() -> storage.orderRestore("packs/1"))
+                    .isInstanceOf(ObjectException.class)
+                    .hasMessageContaining("use --restore-tier Standard");
             assertThat(clock.seconds()).isZero();
         }
     }

@@ -53,10 +53,12 @@ abstract class S3Fixture {
         return bytes;
     }
 
-    static void write(ObjectStorage storage, String name, byte[] contents) throws IOException {
+    /** @return its checksum */
+    static String write(ObjectStorage storage, String name, byte[] contents) throws IOException {
         try (ObjectStorage.Upload upload = storage.create(name, contents.length)) {
             upload.write(ByteBuffer.wrap(contents));
             upload.finish();
+            return upload.checksum();
         }
     }
 

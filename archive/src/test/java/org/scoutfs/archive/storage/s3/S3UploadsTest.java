@@ -13,6 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.RejectedObjectException;
 
 /** Which requests uploads cost, and what becomes of unfinished ones. */
 @Tag("slow")
@@ -37,8 +38,9 @@ class S3UploadsTest extends S3Fixture {
         assertThat(partsSent()).isEqualTo(2);
         try (ObjectStorage next = client.open(store)) {
             assertThat(next.removeLeftovers()).isZero();
-            write(next, "objects/a", CONTENTS);
+            String checksum = write(next, "objects/a", CONTENTS);
             assertThat(partsSent()).isEqualTo(2);
+            assertThat(next.info("objects/a").checksum()).isNotEmpty().isEqualTo(checksum);
             assertThat(read(next, "objects/a", CONTENTS.length)).isEqualTo(CONTENTS);
         }
     }
@@ -151,7 +153,46 @@ class S3UploadsTest extends S3Fixture {
         }
         assertThat(PartSizes.of("a", PartSizes.LONGEST_OBJECT)).isLessThan(530 * MIB);
         assertThatThrownBy(() -> PartSizes.of("a", PartSizes.LONGEST_OBJECT + 1))
+                .isInstanceOf(RejectedObjectException.class)
                 .hasMessageContaining("at most");
+    }
+
+    @Test
+    void anObjectThatIsTooLargeForTheServerIsRejectedAndLeavesNoParts() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            faulty.answer(1, "PUT", "small", request -> HttpMessage.error(400, "EntityTooLarge", ""));
+            faulty.answer(1, "PUT", "partNumber=2", request -> HttpMessage.answer(413, ""));
+            faulty.answer(1, "POST", "uploadId", request -> HttpMessage.error(400, "EntityTooLarge", ""));
+            assertThatThrownBy(() -> write(storage, "small", text("a"))).isInstanceOf(RejectedObjectException.class);
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> write(storage, "a", CONTENTS)).isInstanceOf(RejectedObjectException.class);
+                assertThat(faulty.heard().getLast()).startsWith("DELETE").contains("uploadId");
+            }
+        }
+    }
+
+    @Test
+    void aLostAnswerToTheLastRequestGivesTheSameChecksum() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            faulty.answer(1, "POST", "uploadId", request -> {
+                faulty.forward(request);
+                return null;
+            });
+            faulty.answer(1, "POST", "uploadId", request -> HttpMessage.error(404, "NoSuchUpload", ""));
+            assertThat(write(storage, "a", CONTENTS))
+                    .matches("[0-9a-f]{32}")
+                    .isEqualTo(storage.info("a").checksum());
+        }
+    }
+
+    @Test
+    void anOlderObjectIsNotTakenForAnUploadThatTheServerHasLost() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            write(storage, "a", CONTENTS);
+            faulty.answer(1, "POST", "uploadId", request -> HttpMessage.error(404, "NoSuchUpload", ""));
+            assertThatThrownBy(() -> write(storage, "a", random(CONTENTS.length, 6)))
+                    .hasMessageContaining("NoSuchUpload");
+        }
     }
 
     @Test

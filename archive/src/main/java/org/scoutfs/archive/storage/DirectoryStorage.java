@@ -2,6 +2,7 @@ package org.scoutfs.archive.storage;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
+import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -114,6 +116,11 @@ public final class DirectoryStorage implements ObjectStorage {
     }
 
     @Override
+    public void makeDurable(String name) throws IOException {
+        Medium.of(path(name)).makeDurable(path(name));
+    }
+
+    @Override
     public @Nullable Info info(String name) throws IOException {
         try {
             return info(name, path(name));
@@ -202,6 +209,12 @@ public final class DirectoryStorage implements ObjectStorage {
         // no file is open between two calls
     }
 
+    /** Java gives no error numbers, only their texts in the language of the process. */
+    private static String localText(Errno errno) {
+        long text = CFunction.ofLong("strerror").call(errno.number());
+        return MemorySegment.ofAddress(text).reinterpret(Integer.MAX_VALUE).getString(0);
+    }
+
     private final class FileUpload implements Upload {
         private final Path file;
         private final Path temporary;
@@ -231,9 +244,8 @@ public final class DirectoryStorage implements ObjectStorage {
             }
         }
 
-        /** Java gives no error numbers, only their texts. */
         private IOException classified(IOException failure) {
-            return Errno.EFBIG.text().equals(failure.getMessage())
+            return localText(Errno.EFBIG).equals(failure.getMessage())
                     ? new RejectedObjectException("cannot write " + NameText.of(file)
                             + ": its file system or the process's limit allows no file so large:"
                             + " split the file, or use another store")

@@ -33,6 +33,11 @@ final class RefusedException extends IOException {
         return S3Failure.passes(status, code);
     }
 
+    /** The server does not know the request, or one of its headers. Google says so with status 400. */
+    boolean isUnsupported() {
+        return status == 501 || status == 405 || code.equals("NotImplemented");
+    }
+
     /** Answers to HEAD have no code. */
     boolean isMissingObject() {
         return code.equals("NoSuchKey") || code.isEmpty() && status == 404;

@@ -3,11 +3,12 @@ package org.scoutfs.archive.storage.s3;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.HostClock;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -18,6 +19,8 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -65,26 +68,41 @@ final class S3Clients {
         }
     }
 
-    static S3Client open(S3Settings settings, S3Environment environment) throws IOException {
-        return new S3Clients(settings, environment).client();
+    /** @param observer sees every answer */
+    static S3Client open(S3Settings settings, S3Environment environment, ExecutionInterceptor observer, HostClock clock)
+            throws IOException {
+        return new S3Clients(settings, environment).client(observer, clock);
+    }
+
+    /** Amazon's own server for a service. */
+    static URI amazon(String service, String region) {
+        return URI.create(
+                "https://" + service + "." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : ""));
     }
 
     private String profileName() {
         return Objects.requireNonNullElse(settings.profile(), USUAL_PROFILE);
     }
 
-    private S3Client client() throws IOException {
+    private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
         URI endpoint = endpoint();
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().socketTimeout(environment.patience());
         if (settings.caBundle() != null) {
             http.tlsTrustManagersProvider(TrustedCertificates.with(Path.of(settings.caBundle())));
         }
+        Function<URI, SdkHttpClient> clients = server ->
+                http.proxyConfiguration(Proxies.of(server, environment)).build();
+        String region = region(endpoint);
+        // A pod must not get the rights of its node in place of its own.
+        Supplier<AwsCredentialsProvider> role = () -> environment.first(WebIdentity.TOKEN_FILE) == null
+                ? environment.role().credentials()
+                : new WebIdentity(environment, region, clients, clock);
         return S3Client.builder()
-                .httpClient(http.build())
-                .region(Region.of(region(endpoint)))
+                .httpClient(clients.apply(endpoint != null ? endpoint : amazon("s3", region)))
+                .region(Region.of(region))
                 .endpointOverride(endpoint)
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
-                .credentialsProvider(credentials())
+                .credentialsProvider(credentials(role))
                 // All servers check Content-MD5, and some no other checksum.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -92,6 +110,7 @@ final class S3Clients {
                 .serviceConfiguration(
                         S3Configuration.builder().chunkedEncodingEnabled(false).build())
                 .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry())
+                        .addExecutionInterceptor(observer)
                         .defaultProfileFile(profiles)
                         .defaultProfileName(profileName()))
                 .build();
@@ -118,22 +137,29 @@ final class S3Clients {
      * In the order in which Amazon's tools look: a profile that an option names goes before the environment's keys, and
      * those before AWS_PROFILE.
      */
-    private AwsCredentialsProvider credentials() {
-        List<AwsCredentialsProvider> places = new ArrayList<>();
+    private AwsCredentialsProvider credentials(Supplier<AwsCredentialsProvider> roles) {
         AwsCredentials keys = environmentKeys();
         if (keys != null && Objects.equals(settings.profile(), environment.first("AWS_PROFILE"))) {
             return StaticCredentialsProvider.create(keys);
         }
-        if (profile.isPresent()) {
-            places.add(ProfileCredentialsProvider.builder()
-                    .profileFile(profiles)
-                    .profileName(profileName())
-                    .build());
+        AwsCredentialsProvider role = roles.get();
+        // A chain would hide why a web identity fails.
+        if (role instanceof WebIdentity && profile.filter(S3Clients::hasKeys).isEmpty()) {
+            return role;
         }
-        places.add(environment.role().credentials());
-        return AwsCredentialsProviderChain.builder()
-                .credentialsProviders(places)
+        if (profile.isEmpty()) {
+            return AwsCredentialsProviderChain.of(role);
+        }
+        AwsCredentialsProvider named = ProfileCredentialsProvider.builder()
+                .profileFile(profiles)
+                .profileName(profileName())
                 .build();
+        return AwsCredentialsProviderChain.of(named, role);
+    }
+
+    private static boolean hasKeys(Profile named) {
+        return named.property("aws_access_key_id").isPresent()
+                || named.property("credential_process").isPresent();
     }
 
     private @Nullable AwsCredentials environmentKeys() {

@@ -61,7 +61,7 @@ final class S3Deletion {
                                             .delete(what -> what.objects(keys).quiet(true)))
                                     .errors());
         } catch (RefusedException e) {
-            if (e.status() == 501 || e.status() == 405) {
+            if (e.isUnsupported()) {
                 knowsBatches = false;
                 return names;
             }

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.storage.s3;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +76,7 @@ record S3Environment(Variables variables, Path home, Role role, Duration patienc
     }
 
     /** What the shared files say; nothing if there are none. */
-    ProfileFile profiles() {
+    ProfileFile profiles() throws IOException {
         ProfileFile.Aggregator all = ProfileFile.aggregator();
         add(all, file("AWS_SHARED_CREDENTIALS_FILE", "credentials"), ProfileFile.Type.CREDENTIALS);
         add(all, file("AWS_CONFIG_FILE", "config"), ProfileFile.Type.CONFIGURATION);
@@ -87,9 +88,9 @@ record S3Environment(Variables variables, Path home, Role role, Duration patienc
         return named == null ? home.resolve(".aws").resolve(usual) : Path.of(named);
     }
 
-    private static void add(ProfileFile.Aggregator all, Path file, ProfileFile.Type type) {
+    private static void add(ProfileFile.Aggregator all, Path file, ProfileFile.Type type) throws IOException {
         if (Files.isRegularFile(file)) {
-            all.addFile(ProfileFile.builder().content(file).type(type).build());
+            all.addFile(SharedFile.read(file, type));
         }
     }
 }

@@ -110,12 +110,13 @@ record S3Failure(
                 failure.getMessage(), failure.getClass().getSimpleName());
     }
 
-    /** Seconds that the server wants to be left alone; 0 if it does not say. */
+    /** Seconds that the server wants to be left alone; 0 if that is not known. */
     long retryAfterSeconds() {
         return header("Retry-After")
                 .filter(value -> value.matches("[0-9]{1,6}"))
                 .map(Long::parseLong)
-                .orElse(0L);
+                // Cloudflare takes one write of a key a second
+                .orElse(status == 429 ? 1L : 0L);
     }
 
     Optional<String> header(String name) {

@@ -11,6 +11,7 @@ import org.scoutfs.host.HostTimer;
 final class S3Lease implements ObjectStorage.Held {
     private final S3Locks locks;
     private final String name;
+    private final String holder;
     private final HostClock clock;
 
     /** Held while the lock is written, but not by those who ask. */
@@ -25,6 +26,13 @@ final class S3Lease implements ObjectStorage.Held {
     @GuardedBy("writing")
     private HostTimer timer;
 
+    /** When the first try of the renewal in progress began: it may have arrived without an answer. */
+    @GuardedBy("writing")
+    private long renewalNanos;
+
+    @GuardedBy("writing")
+    private boolean retrying;
+
     /** When the last write that has arrived was begun. */
     private volatile long writtenNanos;
 
@@ -33,6 +41,7 @@ final class S3Lease implements ObjectStorage.Held {
     S3Lease(S3Locks locks, String name, LockText text, String etag, long writtenNanos, HostClock clock) {
         this.locks = locks;
         this.name = name;
+        this.holder = text.holder();
         this.text = text;
         this.etag = etag;
         this.writtenNanos = writtenNanos;
@@ -41,7 +50,12 @@ final class S3Lease implements ObjectStorage.Held {
     }
 
     private HostTimer schedule() {
-        return clock.schedule("s3-lock", S3Locks.RENEWAL_NANOS, this::renew);
+        long due = writtenNanos + S3Locks.RENEWAL_NANOS - clock.nanoTime();
+        return clock.schedule("s3-lock", Math.max(due, S3Locks.RETRY_NANOS), this::renew);
+    }
+
+    String holder() {
+        return holder;
     }
 
     /** Never again once it was not. */
@@ -56,8 +70,8 @@ final class S3Lease implements ObjectStorage.Held {
     private void renew() {
         writing.lock();
         try {
-            if (isHeld()) {
-                over = !writeAgain();
+            if (isHeld() && !writeAgain()) {
+                over = true;
             }
             if (!over) {
                 timer = schedule();
@@ -70,18 +84,22 @@ final class S3Lease implements ObjectStorage.Held {
     /** @return false if another one has the lock now */
     @GuardedBy("writing")
     private boolean writeAgain() {
-        long begin = clock.nanoTime();
+        if (!retrying) {
+            renewalNanos = clock.nanoTime();
+        }
         LockText next = text.next();
         try {
-            String written = locks.replace(name, next, etag);
+            String written = locks.rewrite(name, holder, next, etag);
             if (written == null) {
                 return false;
             }
             text = next;
             etag = written;
-            writtenNanos = begin;
+            writtenNanos = renewalNanos;
+            retrying = false;
         } catch (IOException e) {
-            // again at the next turn, until it is too late
+            // again soon, until it is too late
+            retrying = true;
         }
         return true;
     }
@@ -94,7 +112,7 @@ final class S3Lease implements ObjectStorage.Held {
             boolean _ = timer.cancel();
             if (isHeld()) {
                 over = true;
-                String _ = locks.replace(name, LockText.FREE, etag);
+                String _ = locks.rewrite(name, holder, LockText.FREE, etag);
             }
         } catch (IOException e) {
             // others wait until it stands still

@@ -32,6 +32,10 @@ final class S3Reasons {
     }
 
     private String withoutAnswer(S3Failure failure) {
+        WebIdentity.Failure identity = failure.find(WebIdentity.Failure.class);
+        if (identity != null) {
+            return identity.rawMessage();
+        }
         if (failure.find(UnknownHostException.class) != null) {
             return "no host of the name '" + S3Failure.text(failure.root())
                     + "' is known: check the endpoint and the name service; a server that knows buckets only as"

@@ -71,7 +71,7 @@ record S3Settings(
                 tier(values.getOrDefault(RESTORE_TIER, "Standard")));
     }
 
-    private static @Nullable URI endpoint(@Nullable String text) {
+    static @Nullable URI endpoint(@Nullable String text) {
         if (text == null) {
             return null;
         }

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -23,13 +25,15 @@ public final class S3Storage implements ObjectStorage {
     private final ColdObjects cold;
     private final S3Locks locks;
     private final S3Deletion deletion;
+    private final Versioning versioning;
 
     /** Whether the bucket has answered: then an answer without a code that something is missing means the object. */
     private volatile boolean bucketIsKnown;
 
-    private S3Storage(String location, S3Bucket bucket, HostClock clock, HostRandom random) {
+    private S3Storage(String location, S3Bucket bucket, Versioning versioning, HostClock clock, HostRandom random) {
         this.location = location;
         this.bucket = bucket;
+        this.versioning = versioning;
         this.unfinished = new UnfinishedUploads(bucket, clock);
         this.cold = new ColdObjects(bucket, clock);
         this.locks = new S3Locks(bucket.brief(), clock, random);
@@ -55,8 +59,10 @@ public final class S3Storage implements ObjectStorage {
                     ? "the S3 server"
                     : settings.endpoint().toString();
             S3Requests requests = new S3Requests(new S3Reasons(name.bucket(), server, clock), clock, random);
-            S3Bucket bucket = new S3Bucket(S3Clients.open(settings, environment), name, settings, requests);
-            return new S3Storage(text, bucket, clock, random);
+            Versioning versioning = new Versioning();
+            S3Bucket bucket =
+                    new S3Bucket(S3Clients.open(settings, environment, versioning, clock), name, settings, requests);
+            return new S3Storage(text, bucket, versioning, clock, random);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -202,6 +208,31 @@ public final class S3Storage implements ObjectStorage {
     @Override
     public void delete(Collection<String> names) throws IOException {
         deletion.delete(names);
+    }
+
+    @Override
+    public String keepsDeleted() throws IOException {
+        return versioning.isUsed(bucket, this::headNewestAtTop)
+                ? "bucket '" + bucket.bucket() + "' keeps old versions: only a lifecycle rule that expires noncurrent"
+                        + " versions frees space"
+                : "";
+    }
+
+    /** The newest is the most likely to be from after versioning was turned on; the lock is among these. */
+    private void headNewestAtTop() throws IOException {
+        ListObjectsV2Response top = bucket.requests()
+                .send(
+                        "list " + bucket.name().place(),
+                        () -> bucket.client()
+                                .listObjectsV2(request -> request.bucket(bucket.bucket())
+                                        .prefix(bucket.name().prefix())
+                                        .delimiter("/")));
+        Optional<String> newest = top.contents().stream()
+                .max(Comparator.comparing(S3Object::lastModified))
+                .map(object -> bucket.object(object.key()));
+        if (newest.isPresent()) {
+            Info _ = info(newest.get());
+        }
     }
 
     @Override

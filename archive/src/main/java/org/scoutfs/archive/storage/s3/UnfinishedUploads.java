@@ -51,9 +51,10 @@ final class UnfinishedUploads {
                 (Found one) -> one.upload.initiated(), Comparator.nullsFirst(Comparator.naturalOrder())));
         for (Found one : found.reversed()) {
             String id = one.upload.uploadId();
-            if (own.add(id)) {
+            List<Part> there = own.contains(id) ? null : parts(name, id);
+            if (there != null && own.add(id)) {
                 Map<Integer, Part> parts = new HashMap<>();
-                parts(name, id).forEach(part -> parts.put(part.partNumber(), part));
+                there.forEach(part -> parts.put(part.partNumber(), part));
                 return new S3Parts(bucket, name, id, parts, () -> own.remove(id));
             }
         }
@@ -82,7 +83,7 @@ final class UnfinishedUploads {
                 continue;
             }
             List<Part> parts = parts(one.object, id);
-            if (isQuiet(one.upload, parts, now.minus(QUIET))) {
+            if (parts != null && isQuiet(one.upload, parts, now.minus(QUIET))) {
                 abort(bucket, one.object, id);
                 freed += parts.stream().mapToLong(Part::size).sum();
             }
@@ -105,11 +106,16 @@ final class UnfinishedUploads {
         try {
             return listed(prefix);
         } catch (RefusedException e) {
-            if (e.status() == 501) {
+            if (e.isUnsupported() || isGone(e)) {
                 return new ArrayList<>();
             }
             throw e;
         }
+    }
+
+    /** Also the answer of {@code rclone serve s3} to a listing when it has no uploads. */
+    private static boolean isGone(RefusedException refused) {
+        return refused.code().equals("NoSuchUpload");
     }
 
     private List<Found> listed(String prefix) throws IOException {
@@ -136,7 +142,19 @@ final class UnfinishedUploads {
         return found;
     }
 
-    private List<Part> parts(String name, String uploadId) throws IOException {
+    /** Null if the upload has ended since it was listed, or the server cannot list parts. */
+    private @Nullable List<Part> parts(String name, String uploadId) throws IOException {
+        try {
+            return listedParts(name, uploadId);
+        } catch (RefusedException e) {
+            if (e.isUnsupported() || isGone(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private List<Part> listedParts(String name, String uploadId) throws IOException {
         List<Part> parts = new ArrayList<>();
         ListPartsResponse page = null;
         do {
@@ -165,7 +183,7 @@ final class UnfinishedUploads {
                                             .key(bucket.key(name))
                                             .uploadId(uploadId)));
         } catch (RefusedException e) {
-            if (!e.code().equals("NoSuchUpload")) {
+            if (!isGone(e)) {
                 throw e;
             }
         }

@@ -22,7 +22,9 @@
  * info              HEAD
  * forEach           list, for each 1000 objects
  * delete            one for each 1000 objects
- * tryLock           GET, PUT with a condition, and the same PUT again, which must be refused; then a PUT every 15 s
+ * keepsDeleted      GET of the bucket's versioning; without that right, list and HEAD
+ * tryLock           GET; if free, PUT with a condition, and one or two more, which must be refused
+ * a held lock       PUT every 45 s; a GET before each where conditions are ignored
  * </pre>
  */
 @NullMarked

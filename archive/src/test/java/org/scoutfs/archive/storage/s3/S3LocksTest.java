@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Who has a lock, when holders die or are cut off. Time passes as the test says. */
@@ -91,7 +97,8 @@ class S3LocksTest extends S3Fixture {
             faulty.answer(
                     2, "GET", "/lock", request -> faulty.forward(request).with("Date: Fri, 21 Dec 2040 00:00:00 GMT"));
             assertThat(storage.isLocked("lock")).isFalse();
-            try (ObjectStorage.Held held = storage.tryLock("lock")) {
+            try (ObjectStorage command = client.open(store);
+                    ObjectStorage.Held held = command.tryLock("lock")) {
                 assertThat(held).isNotNull();
                 assertThat(clock.seconds()).isEqualTo(60);
             }
@@ -119,21 +126,136 @@ class S3LocksTest extends S3Fixture {
         try (ObjectStorage storage = client.open(store);
                 ObjectStorage.Held held = storage.tryLock("lock")) {
             faulty.answer(1000, "PUT", "/lock", request -> null);
-            clock.pass(30);
+            clock.pass(50);
             assertThat(held.isHeld()).isTrue();
-            clock.pass(20);
+            clock.pass(9);
+            assertThat(clock.seconds()).as("before others take it for dead").isLessThan(60);
             assertThat(held.isHeld()).isFalse();
         }
     }
 
     @Test
-    void whoseLockWasTakenLearnsIt() throws IOException {
+    void aShortOutageCostsNoLockAndAfterALongOneItIsTakenAgainAtOnce() throws IOException {
+        AtomicBoolean down = new AtomicBoolean();
+        faulty.answer(1000, "PUT", "/lock", request -> down.get() ? null : faulty.forward(request));
+        try (ObjectStorage storage = client.open(store);
+                ObjectStorage.Held held = storage.tryLock("lock")) {
+            down.set(true);
+            clock.pass(52);
+            down.set(false);
+            clock.pass(100);
+            assertThat(held.isHeld()).isTrue();
+            assertThat(storage.tryLock("lock")).isNull();
+            down.set(true);
+            clock.pass(100);
+            down.set(false);
+            assertThat(held.isHeld()).isFalse();
+            double before = clock.seconds();
+            try (ObjectStorage.Held again = storage.tryLock("lock")) {
+                assertThat(again).isNotNull();
+                assertThat(clock.seconds()).isEqualTo(before);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"checks, 1920", "quotes, 1920", "ignores, 3840", "refuses, 3840"})
+    void requestsOfAHeldLockInADay(String server, int expected) throws IOException {
+        behave(server);
+        try (ObjectStorage storage = client.open(store);
+                ObjectStorage.Held held = storage.tryLock("lock")) {
+            clock.pass(60);
+            faulty.heard();
+            clock.pass(900);
+            assertThat(faulty.heard().size() * 96).isEqualTo(expected);
+            assertThat(held.isHeld()).isTrue();
+        }
+    }
+
+    /** @param server what it does with conditions */
+    private void behave(String server) {
+        conditions = List.of("checks", "quotes").contains(server);
+        quotes = server.equals("quotes");
+        faulty.filter("PUT", "/lock", request -> {
+            boolean first = !request.header("If-None-Match").isEmpty();
+            if (server.equals("refuses")
+                    && (first || !request.header("If-Match").isEmpty())) {
+                return HttpMessage.error(501, "NotImplemented", "");
+            }
+            return server.equals("checks first writes") && first && !isAsExpected(request)
+                    ? HttpMessage.error(412, "PreconditionFailed", "")
+                    : null;
+        });
+    }
+
+    @Test
+    void aStandbyPaysOneRequestAndNeverWaits() throws IOException {
+        try (ObjectStorage holder = client.open(store);
+                ObjectStorage standby = client.open(store)) {
+            LockText text = new LockText("other", 7, new ProcessMark("elsewhere/1", 1, "1"));
+            holder.put("lock", text.bytes());
+            assertThat(standby.tryLock("lock")).isNull();
+            holder.put("lock", text.next().bytes());
+            faulty.answer(
+                    9, "GET", "/lock", request -> faulty.forward(request).with("Date: Fri, 21 Dec 2040 00:00:00 GMT"));
+            faulty.heard();
+            for (int seconds : List.of(60, 59)) {
+                clock.pass(seconds);
+                assertThat(standby.tryLock("lock")).isNull();
+                assertThat(faulty.heard()).hasSize(1);
+            }
+            clock.pass(1);
+            try (ObjectStorage.Held held = standby.tryLock("lock")) {
+                assertThat(held).as("unchanged for a minute").isNotNull();
+                assertThat(clock.seconds()).isEqualTo(120);
+            }
+        }
+    }
+
+    @Test
+    void aServerMayTakeOneWriteASecond() throws IOException {
+        AtomicReference<Double> last = new AtomicReference<>(-1.0);
+        faulty.filter("PUT", "/lock", request -> {
+            if (clock.seconds() - last.get() < 1) {
+                return HttpMessage.error(429, "TooManyRequests", "");
+            }
+            last.set(clock.seconds());
+            return null;
+        });
+        conditions = false;
+        try (ObjectStorage storage = client.open(store)) {
+            for (int i = 0; i < 3; i++) {
+                try (ObjectStorage.Held held = storage.tryLock("lock")) {
+                    assertThat(held).isNotNull();
+                }
+                assertThat(storage.isLocked("lock")).isFalse();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checks", "ignores", "refuses"})
+    void aLockThatWasTakenIsNotGivenBack(String server) throws IOException {
+        behave(server);
+        LockText taken = new LockText("other", 1, null);
+        try (ObjectStorage storage = client.open(store)) {
+            try (ObjectStorage.Held _ = storage.tryLock("lock")) {
+                storage.put("lock", taken.bytes());
+            }
+            assertThat(LockText.parse(storage.get("lock"))).isEqualTo(taken);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checks", "ignores", "refuses", "checks first writes"})
+    void whoseLockWasTakenLearnsIt(String server) throws IOException {
+        behave(server);
         try (ObjectStorage one = client.open(store);
                 ObjectStorage other = client.open(store)) {
             LockText taken = new LockText("other", 1, new ProcessMark("elsewhere/1", 1, "1"));
             try (ObjectStorage.Held held = one.tryLock("lock")) {
                 other.put("lock", taken.bytes());
-                clock.pass(15);
+                clock.pass(45);
                 assertThat(held.isHeld()).isFalse();
             }
             assertThat(LockText.parse(other.get("lock"))).isEqualTo(taken);

@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 
@@ -242,10 +245,58 @@ class S3UploadsTest extends S3Fixture {
     }
 
     @Test
-    void aServerThatRemovesOnlyOneByOneIsAskedSo() throws IOException {
+    void aServerMayAnswerNotFoundWhenItHasNoUploads() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            faulty.answer(2, "GET", "uploads", request -> HttpMessage.error(404, "NoSuchUpload", ""));
+            assertThat(storage.removeLeftovers()).isZero();
+            write(storage, "a", CONTENTS);
+            assertThat(read(storage, "a", CONTENTS.length)).isEqualTo(CONTENTS);
+        }
+    }
+
+    @Test
+    void anUploadMayEndWhileItIsListed() throws IOException {
+        beginAndDie("objects/a", 17 * MIB);
+        try (ObjectStorage storage = client.open(store)) {
+            faulty.answer(2, "GET", "uploadId", request -> HttpMessage.error(404, "NoSuchUpload", ""));
+            assertThat(storage.removeLeftovers()).isZero();
+            write(storage, "objects/a", CONTENTS);
+            assertThat(read(storage, "objects/a", CONTENTS.length)).isEqualTo(CONTENTS);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Enabled, true", "Suspended, true", "'', false"})
+    void aBucketIsAskedWhetherItKeepsVersions(String status, boolean keeps) throws IOException {
+        String answer = status.isEmpty() ? "" : "<Status>" + status + "</Status>";
+        faulty.answer(
+                1,
+                "GET",
+                "versioning",
+                request ->
+                        HttpMessage.answer(200, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
+        try (ObjectStorage storage = client.open(store)) {
+            assertThat(storage.keepsDeleted().contains("lifecycle rule")).isEqualTo(keeps);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3HL4kqtJlcpXroDTDmJ, true", "null, false"})
+    void withoutTheRightToAskAVersionIdShowsIt(String id, boolean keeps) throws IOException {
+        faulty.answer(1, "GET", "versioning", request -> HttpMessage.error(403, "AccessDenied", ""));
+        faulty.answer(1, "HEAD", "/store", request -> faulty.forward(request).with("x-amz-version-id: " + id));
+        try (ObjectStorage storage = client.open(store)) {
+            storage.put("store", text("mark"));
+            assertThat(storage.keepsDeleted().contains("lifecycle rule")).isEqualTo(keeps);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {501, 400})
+    void aServerThatRemovesOnlyOneByOneIsAskedSo(int status) throws IOException {
         List<String> names = List.of("a", "b", "c");
         try (ObjectStorage storage = client.open(store)) {
-            faulty.answer(1, "POST", "?delete", request -> HttpMessage.error(501, "NotImplemented", ""));
+            faulty.answer(1, "POST", "?delete", request -> HttpMessage.error(status, "NotImplemented", ""));
             for (int i = 0; i < 2; i++) {
                 for (String name : names) {
                     storage.put(name, text(name));

@@ -1,0 +1,58 @@
+package org.scoutfs.archive.storage.s3;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.stream.Stream;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+
+/**
+ * Chooses the HTTP proxy for a server from {@code https_proxy}, {@code http_proxy} and {@code no_proxy}. The library
+ * would take {@code http_proxy} for everything; that stays the choice for https if {@code https_proxy} is not set.
+ */
+final class Proxies {
+    private static final int HTTP_PORT = 80;
+
+    private Proxies() {}
+
+    /** @throws IllegalArgumentException in words for the user */
+    static ProxyConfiguration of(URI server, S3Environment environment) {
+        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
+        String named = server.getScheme().equals("https")
+                ? environment.first("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
+                : environment.first("http_proxy", "HTTP_PROXY");
+        String exempt = environment.first("no_proxy", "NO_PROXY");
+        if (named == null || exempt != null && isExempt(server, exempt)) {
+            return proxy.build();
+        }
+        URI uri = parse(named);
+        proxy.endpoint(URI.create("http://" + uri.getHost() + ":" + (uri.getPort() < 0 ? HTTP_PORT : uri.getPort())));
+        if (uri.getUserInfo() != null) {
+            String[] login = uri.getUserInfo().split(":", 2);
+            proxy.username(login[0]).password(login.length > 1 ? login[1] : "");
+        }
+        return proxy.build();
+    }
+
+    private static URI parse(String text) {
+        try {
+            URI uri = new URI(text.contains("://") ? text : "http://" + text);
+            if (uri.getHost() != null && uri.getScheme().startsWith("http")) {
+                return uri;
+            }
+        } catch (URISyntaxException e) {
+            // reported below, without the text: it may have a password
+        }
+        throw new IllegalArgumentException(
+                "https_proxy or http_proxy is not of the form http://[USER:PASSWORD@]HOST:PORT: correct or unset it");
+    }
+
+    /** Entries are hosts or domains, with or without a port, or a star for all. */
+    private static boolean isExempt(URI server, String list) {
+        String host = "." + server.getHost().toLowerCase(Locale.ROOT);
+        return Stream.of(list.toLowerCase(Locale.ROOT).split("[,|\\s]+")).anyMatch(entry -> {
+            String domain = "." + entry.replaceFirst("^\\*?\\.", "");
+            return entry.equals("*") || host.endsWith(domain) || (host + ":" + server.getPort()).endsWith(domain);
+        });
+    }
+}

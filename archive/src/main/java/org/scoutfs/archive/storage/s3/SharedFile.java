@@ -1,0 +1,57 @@
+package org.scoutfs.archive.storage.s3;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.scoutfs.common.PastedText;
+import org.scoutfs.libc.NameText;
+import software.amazon.awssdk.profiles.ProfileFile;
+
+/** Reads {@code ~/.aws/credentials} and {@code ~/.aws/config} as people and their editors write them. */
+final class SharedFile {
+    private static final Pattern PROPERTY = Pattern.compile("(\\s*[\\w-]+\\s*)=(.*)");
+    private static final Pattern QUOTED = Pattern.compile("(?:\"([^\"]*)\"|'([^']*)')(?:\\s+[#;].*)?");
+
+    private SharedFile() {}
+
+    static ProfileFile read(Path file, ProfileFile.Type type) throws IOException {
+        try {
+            String text = PastedText.decode(Files.readAllBytes(file))
+                    .lines()
+                    .map(SharedFile::clean)
+                    .collect(Collectors.joining("\n"));
+            return ProfileFile.builder()
+                    .content(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
+                    .type(type)
+                    .build();
+        } catch (AccessDeniedException e) {
+            throw new IOException("cannot read " + NameText.of(file) + ": permission denied", e);
+        } catch (IllegalArgumentException e) {
+            // the library's message has the line's number, and none of its text
+            throw new IOException("cannot use " + NameText.of(file) + ": " + e.getMessage() + "; correct that line", e);
+        }
+    }
+
+    /** With its key in lower case and its value without quotes. */
+    private static String clean(String line) {
+        Matcher property = PROPERTY.matcher(line);
+        if (!property.matches()) {
+            return line;
+        }
+        String key = property.group(1).toLowerCase(Locale.ROOT);
+        String value = PastedText.strip(property.group(2));
+        Matcher quoted = QUOTED.matcher(value);
+        // a shell runs credential_process, and needs its quotes
+        if (quoted.matches() && !key.strip().equals("credential_process")) {
+            value = quoted.group(quoted.group(1) != null ? 1 : 2);
+        }
+        return key + "= " + value;
+    }
+}

@@ -1,0 +1,54 @@
+package org.scoutfs.archive.storage.s3;
+
+import java.io.IOException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+
+/**
+ * Finds out whether a bucket keeps old versions of objects. It sees all answers of the server: without the right to
+ * ask, a version id in one of them is the evidence. All threads.
+ */
+final class Versioning implements ExecutionInterceptor {
+    private volatile boolean sawVersion;
+
+    /** Makes the server answer about some object of the store. */
+    @FunctionalInterface
+    interface Probe {
+        void send() throws IOException;
+    }
+
+    @Override
+    public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
+        // "null" is the id of an object that was written without versioning
+        if (!context.httpResponse()
+                .firstMatchingHeader("x-amz-version-id")
+                .orElse("null")
+                .equals("null")) {
+            sawVersion = true;
+        }
+    }
+
+    /** Suspended versioning counts: objects from before keep their versions. */
+    boolean isUsed(S3Bucket bucket, Probe probe) throws IOException {
+        try {
+            String status = bucket.requests()
+                    .send(
+                            "read the versioning of bucket '" + bucket.bucket() + "'",
+                            () -> bucket.client().getBucketVersioning(request -> request.bucket(bucket.bucket())))
+                    .statusAsString();
+            return "Enabled".equals(status) || "Suspended".equals(status);
+        } catch (RefusedException e) {
+            if (e.isOverload()) {
+                throw e;
+            }
+            if (e.isUnsupported()) {
+                return false;
+            }
+        }
+        if (!sawVersion) {
+            probe.send();
+        }
+        return sawVersion;
+    }
+}

@@ -1,0 +1,168 @@
+package org.scoutfs.archive.storage.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ServerSocketFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/** Credentials files, web identities and proxies. */
+@Tag("slow")
+class S3AccessTest extends S3Fixture {
+    @TempDir
+    private Path dir;
+
+    private void put() throws IOException {
+        try (ObjectStorage storage = client.open(store)) {
+            storage.put("a", new byte[1]);
+        }
+    }
+
+    private Path credentials(String text, Charset charset) throws IOException {
+        Path file = Files.writeString(dir.resolve("credentials"), text, charset);
+        client.without("AWS_ACCESS_KEY_ID").with("AWS_SHARED_CREDENTIALS_FILE", file.toString());
+        return file;
+    }
+
+    @Test
+    void credentialsFilesAsPeopleWriteThem() throws IOException {
+        String clean = "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n";
+        for (String variant : List.of(
+                "\ufeff" + clean,
+                clean.replace("\n", "\r\n"),
+                clean.replace("%s", "\"%s\""),
+                clean.replace("%s", "'%s' # from the console"),
+                clean.replace("%s", "%s\u00a0"),
+                "[default]\nAWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY=%s")) {
+            credentials(variant.formatted(server.accessKey(), server.secretKey()), StandardCharsets.UTF_8);
+            put();
+        }
+        credentials(clean.formatted(server.accessKey(), server.secretKey()), StandardCharsets.UTF_16);
+        put();
+    }
+
+    @Test
+    void aBrokenCredentialsFileIsNamedWithItsLineAndWithoutItsSecret() throws IOException {
+        Path file =
+                credentials("[default]\naws_access_key_id = a\naws_secret_access_key hush\n", StandardCharsets.UTF_8);
+        assertThatThrownBy(this::put)
+                .hasMessageContainingAll(file.toString(), "line 3")
+                .hasMessageNotContaining("hush");
+    }
+
+    private Path webIdentity() throws IOException {
+        Path token = Files.writeString(dir.resolve("token"), "first+token\n");
+        client.without("AWS_ACCESS_KEY_ID")
+                .with("AWS_WEB_IDENTITY_TOKEN_FILE", token.toString())
+                .with("AWS_ROLE_ARN", "arn:aws:iam::1:role/tape")
+                .with("AWS_ENDPOINT_URL_STS", faulty.endpoint() + "/sts");
+        return token;
+    }
+
+    @Test
+    void aWebIdentityIsExchangedForKeysAndRenewed() throws IOException {
+        Path token = webIdentity();
+        List<String> forms = new CopyOnWriteArrayList<>();
+        faulty.answer(9, "POST", "/sts", request -> {
+            forms.add(new String(request.body(), StandardCharsets.UTF_8));
+            return HttpMessage.answer(
+                    200,
+                    "<Credentials><AccessKeyId>%s</AccessKeyId><SecretAccessKey>%s</SecretAccessKey><SessionToken>session%d</SessionToken></Credentials>"
+                            .formatted(server.accessKey(), server.secretKey(), forms.size()));
+        });
+        List<String> sessions = new CopyOnWriteArrayList<>();
+        faulty.answer(9, "PUT", "/p/a", request -> {
+            sessions.add(request.header("X-Amz-Security-Token"));
+            return faulty.forward(request);
+        });
+        try (ObjectStorage storage = client.open(store)) {
+            storage.put("a", new byte[1]);
+            storage.put("a", new byte[1]);
+            Files.writeString(token, "second");
+            clock.pass(1800);
+            storage.put("a", new byte[1]);
+        }
+        assertThat(sessions).containsExactly("session1", "session1", "session2");
+        assertThat(forms.getFirst())
+                .contains("Action=AssumeRoleWithWebIdentity", "RoleArn=arn%3Aaws%3Aiam%3A%3A1%3Arole%2Ftape")
+                .endsWith("WebIdentityToken=first%2Btoken");
+        assertThat(forms.getLast()).endsWith("WebIdentityToken=second");
+    }
+
+    @Test
+    void aWebIdentityThatFailsSaysWhy() throws IOException {
+        Path token = webIdentity();
+        faulty.answer(1, "POST", "/sts", request -> HttpMessage.error(400, "InvalidIdentityToken", ""));
+        assertThatThrownBy(this::put).hasMessageContainingAll("web identity", "InvalidIdentityToken");
+        Files.delete(token);
+        assertThatThrownBy(this::put).hasMessageContaining("cannot read " + token);
+    }
+
+    @Test
+    void httpsGoesThroughTheProxyOfItsVariable() throws IOException {
+        try (FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
+            proxy.answer(99, "CONNECT", "", request -> HttpMessage.answer(403, ""));
+            String target = "127.0.0.1:" + faulty.endpoint().getPort();
+            client.at(URI.create("https://" + target))
+                    .with("https_proxy", "http://127.0.0.1:" + proxy.endpoint().getPort());
+            assertThatThrownBy(this::put).hasMessageContaining("proxy");
+            assertThat(proxy.heard()).contains("CONNECT " + target);
+        }
+    }
+
+    @Test
+    void aProxyOfHttpGetsItsLogin() throws IOException {
+        try (FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
+            proxy.answer(
+                    1,
+                    "PUT",
+                    faulty.endpoint().toString(),
+                    request -> HttpMessage.answer(
+                            request.header("Proxy-Authorization").equals("Basic bWU6cEBzcw==") ? 200 : 407, ""));
+            client.with(
+                    "http_proxy",
+                    "http://me:p%40ss@127.0.0.1:" + proxy.endpoint().getPort());
+            put();
+            assertThat(proxy.heard()).hasSize(1);
+        }
+    }
+
+    /** Sends nothing. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://s3.example.org | secure:1 | plain:2 | | secure",
+                "http://s3.example.org | secure:1 | plain:2 | | plain",
+                "http://s3.example.org | secure:1 | | |",
+                "https://s3.example.org | | http://plain:2/ | | plain",
+                "https://s3.example.org | secure:1 | | localhost, .example.org |",
+                "https://s3.example.org:9000 | secure:1 | | s3.example.org:9000 |",
+                "https://s3.example.org | secure:1 | | * |",
+                "https://s3.example.org | secure:1 | | ample.org | secure"
+            })
+    void whichProxyIsChosen(URI endpoint, String https, String http, String exempt, String expected) {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("HTTPS_PROXY", https);
+        variables.put("http_proxy", http);
+        variables.put("no_proxy", exempt);
+        S3Environment environment = new S3Environment(variables::get, dir, null, Duration.ZERO);
+        assertThat(Proxies.of(endpoint, environment).host()).isEqualTo(expected);
+    }
+}

@@ -79,6 +79,11 @@ public final class Needs {
         }
     }
 
+    /** A program on the path that Debian lacks. {@code .ci/run} installs it only where micromamba is: never strict. */
+    public static void condaProgram(String name, String condaPackage) {
+        machine(isInstalled(name), name + " on the PATH (the package " + condaPackage + " of conda-forge)");
+    }
+
     /**
      * Any other right or setup that an administrator can provide.
      *

@@ -12,7 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +84,37 @@ class MediumTest {
         assertThatThrownBy(() -> new Medium("fuse.rclone", "remote:bucket").makeDurable(object))
                 .isInstanceOf(RejectedObjectException.class)
                 .hasMessageContaining("s3://BUCKET/PREFIX");
+    }
+
+    @Test
+    @Tag("system")
+    void aRealRcloneMountIsRefused(@TempDir Path dir) throws IOException, InterruptedException {
+        Needs.fuse();
+        Needs.programs("rclone", "fusermount3");
+        Path mount = Files.createDirectory(dir.resolve("mount"));
+        Process rclone = new ProcessBuilder(
+                        "rclone",
+                        "mount",
+                        "--config",
+                        dir.resolve("config").toString(),
+                        "--cache-dir",
+                        dir.resolve("cache").toString(),
+                        "--vfs-cache-mode",
+                        "writes",
+                        cartridge.resolve("store").toString(),
+                        mount.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("log").toFile())
+                .start();
+        try {
+            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> Files.exists(mount.resolve("packs/a")));
+            assertThatThrownBy(() -> new DirectoryStorage(mount, 2).makeDurable("packs/a"))
+                    .isInstanceOf(RejectedObjectException.class);
+        } finally {
+            // it unmounts when it ends
+            rclone.destroy();
+            rclone.waitFor();
+        }
     }
 
     @Test

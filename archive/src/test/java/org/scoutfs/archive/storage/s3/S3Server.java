@@ -13,10 +13,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.scoutfs.testing.Needs;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * A real S3 server for tests, in a process of its own: S3Proxy, which keeps objects as files. Ports 24601 to 24620.
- * Buckets are directories.
+ * Buckets are directories. Or MinIO.
  */
 public final class S3Server implements AutoCloseable {
     private static final int FIRST_PORT = 24_601;
@@ -25,6 +32,7 @@ public final class S3Server implements AutoCloseable {
     /** Set by the build. */
     private static final String PROGRAM = "scoutfs.s3proxy";
 
+    private static final String LOG = "server.log";
     private static final String ACCESS_KEY = "tester";
     private static final String SECRET_KEY = "a secret of tests";
 
@@ -35,10 +43,39 @@ public final class S3Server implements AutoCloseable {
     private final DatagramSocket claim;
     private final Process process;
 
-    private S3Server(Path directory, int port, DatagramSocket claim) throws IOException {
+    private S3Server(Path directory, int port, DatagramSocket claim, boolean minio) throws IOException {
         this.directory = directory;
         this.port = port;
         this.claim = claim;
+        this.process = (minio ? minio() : s3proxy())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(LOG).toFile())
+                .start();
+    }
+
+    private ProcessBuilder minio() {
+        ProcessBuilder minio = new ProcessBuilder(
+                "minio",
+                "server",
+                "--address",
+                "127.0.0.1:" + port,
+                "--certs-dir",
+                directory.resolve("certs").toString(),
+                directory.resolve("data").toString());
+        minio.environment()
+                .putAll(Map.of(
+                        "MINIO_ROOT_USER",
+                        ACCESS_KEY,
+                        "MINIO_ROOT_PASSWORD",
+                        SECRET_KEY,
+                        "MINIO_BROWSER",
+                        "off",
+                        "MINIO_UPDATE",
+                        "off"));
+        return minio;
+    }
+
+    private ProcessBuilder s3proxy() throws IOException {
         Path buckets = Files.createDirectories(directory.resolve("buckets"));
         Path settings = Files.writeString(
                 directory.resolve("s3proxy.conf"), """
@@ -52,22 +89,29 @@ public final class S3Server implements AutoCloseable {
                     jclouds.credential=unused
                     jclouds.filesystem.basedir=%s
                     """.formatted(port, ACCESS_KEY, SECRET_KEY, buckets));
-        this.process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx512m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-jar",
-                        System.getProperty(PROGRAM),
-                        "--properties",
-                        settings.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("s3proxy.log").toFile())
-                .start();
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                System.getProperty(PROGRAM),
+                "--properties",
+                settings.toString());
     }
 
     /** @param directory for everything that it writes */
     public static S3Server start(Path directory) throws IOException {
+        return start(directory, false);
+    }
+
+    /** Skips the test without MinIO. Its buckets come from {@link #createBucket}. */
+    public static S3Server startMinio(Path directory) throws IOException {
+        Needs.condaProgram("minio", "minio-server");
+        return start(directory, true);
+    }
+
+    private static S3Server start(Path directory, boolean minio) throws IOException {
         for (int port = FIRST_PORT; port < FIRST_PORT + COUNT; port++) {
             DatagramSocket claim;
             try {
@@ -76,7 +120,7 @@ public final class S3Server implements AutoCloseable {
             } catch (IOException e) {
                 continue;
             }
-            S3Server server = new S3Server(directory, port, claim);
+            S3Server server = new S3Server(directory, port, claim, minio);
             server.await();
             return server;
         }
@@ -115,8 +159,7 @@ public final class S3Server implements AutoCloseable {
                 .atMost(60, TimeUnit.SECONDS)
                 .until(() -> {
                     if (!process.isAlive()) {
-                        throw new IOException(
-                                "the S3 server has ended: " + Files.readString(directory.resolve("s3proxy.log")));
+                        throw new IOException("the S3 server has ended: " + Files.readString(directory.resolve(LOG)));
                     }
                     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                         return socket.isConnected();
@@ -151,7 +194,30 @@ public final class S3Server implements AutoCloseable {
                 "true");
     }
 
-    /** Makes a bucket; its objects are files below. */
+    /** Makes a bucket with requests. */
+    public void createBucket(String name, boolean versioned) {
+        try (S3Client client = S3Client.builder()
+                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .region(Region.US_EAST_1)
+                .endpointOverride(endpoint())
+                .forcePathStyle(true)
+                .addPlugin(LegacyMd5Plugin.create())
+                .credentialsProvider(() -> AwsBasicCredentials.create(ACCESS_KEY, SECRET_KEY))
+                .build()) {
+            // MinIO listens before it is ready
+            Awaitility.await()
+                    .atMost(60, TimeUnit.SECONDS)
+                    .ignoreException(S3Exception.class)
+                    .until(() -> client.listBuckets().buckets() != null);
+            client.createBucket(request -> request.bucket(name));
+            if (versioned) {
+                client.putBucketVersioning(request ->
+                        request.bucket(name).versioningConfiguration(versioning -> versioning.status("Enabled")));
+            }
+        }
+    }
+
+    /** Makes a bucket of S3Proxy; its objects are files below. */
     public Path makeBucket(String name) {
         try {
             return Files.createDirectories(directory.resolve("buckets").resolve(name));

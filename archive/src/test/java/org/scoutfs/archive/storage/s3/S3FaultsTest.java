@@ -58,8 +58,12 @@ class S3FaultsTest extends S3Fixture {
             assertThat(storage.info("a")).isNotNull();
             storage.delete(List.of("a"));
             assertThat(storage.info("a")).isNull();
-            // the JDK itself sends some again
-            assertThat(clock.seconds()).isBetween(0.3, 4 * 0.7);
+            if (fault == Passing.TOO_MANY) {
+                assertThat(clock.seconds()).as("a second for each").isEqualTo(12);
+            } else {
+                // the JDK itself sends some again
+                assertThat(clock.seconds()).isBetween(0.3, 4 * 0.7);
+            }
         }
     }
 

@@ -37,6 +37,7 @@ final class Mender {
     private final BooleanSupplier hasMemory;
     private final Repairs done = new Repairs();
     private String obstacle = "";
+    private boolean changedFiles;
 
     /** @param hasMemory whether more changes fit into it; asked after each transaction */
     Mender(Host host, BlockDevice meta, BooleanSupplier hasMemory) {
@@ -48,6 +49,11 @@ final class Mender {
     /** What was put right. */
     Repairs done() {
         return done;
+    }
+
+    /** Whether a change needs the {@link RepairMarker}, even one that has not helped. */
+    boolean changedFiles() {
+        return changedFiles;
     }
 
     /** Why something could not be put right; empty if nothing stood in the way. */
@@ -168,6 +174,7 @@ final class Mender {
             }
         }
         done.addAll(changes);
+        changedFiles |= changes.anyMatch(RepairMarker::isNeededFor);
         return !changes.isEmpty();
     }
 

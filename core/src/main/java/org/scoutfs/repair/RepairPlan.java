@@ -32,6 +32,7 @@ public final class RepairPlan {
     private final CheckReport left;
     private final String obstacle;
     private final boolean more;
+    private final String markFailure;
 
     private RepairPlan(
             BlockDevice meta,
@@ -40,7 +41,8 @@ public final class RepairPlan {
             Repairs repairs,
             CheckReport left,
             String obstacle,
-            boolean more) {
+            boolean more,
+            String markFailure) {
         this.meta = meta;
         this.mended = mended;
         this.renewed = renewed;
@@ -48,6 +50,7 @@ public final class RepairPlan {
         this.left = left;
         this.obstacle = obstacle;
         this.more = more;
+        this.markFailure = markFailure;
     }
 
     /**
@@ -63,9 +66,11 @@ public final class RepairPlan {
         OverlayDevice mended = new OverlayDevice(meta);
         BooleanSupplier hasMemory = () -> mended.changedBytes() < limits.memoryBytes();
         Mender mender = new Mender(host, mended, hasMemory);
+        RepairMarker marker = new RepairMarker(host, mended);
         String obstacle = "";
         CheckReport report = check(host, mended, data, limits, progress);
         List<String> renewed = List.of();
+        boolean needsMark = report.renewable().stream().anyMatch(RepairMarker::isNeededFor);
         if (!report.renewable().isEmpty()) {
             SpaceRenewal renewal = new SpaceRenewal(
                     host,
@@ -75,7 +80,7 @@ public final class RepairPlan {
                     visitor -> UnownedData.forEach(host, mended, limits, progress, visitor));
             String why = renew(renewal, report);
             if (!why.isEmpty()) {
-                return new RepairPlan(meta, new OverlayDevice(meta), List.of(), new Repairs(), report, why, false);
+                return new RepairPlan(meta, new OverlayDevice(meta), List.of(), new Repairs(), report, why, false, "");
             }
             renewed = renewal.done();
             report = check(host, mended, data, limits, progress);
@@ -94,7 +99,12 @@ public final class RepairPlan {
                 obstacle = String.valueOf(e.getMessage());
                 changed = true;
             }
+            needsMark |= mender.changedFiles();
             if (changed) {
+                // Here the mark costs no check of its own.
+                if (needsMark && !RepairMarker.mustWait(report)) {
+                    marker.set();
+                }
                 report = check(host, mended, data, limits, progress);
                 mender.done().check(report.mendable());
             }
@@ -106,7 +116,10 @@ public final class RepairPlan {
             throw new IOException("mending would leave %d problems, and there are %d: the volume stays as it is"
                     .formatted(report.problemCount(), problems));
         }
-        return new RepairPlan(meta, mended, renewed, mender.done(), report, obstacle, more);
+        if (needsMark && marker.set()) {
+            report = check(host, mended, data, limits, progress);
+        }
+        return new RepairPlan(meta, mended, renewed, mender.done(), report, obstacle, more, marker.failure());
     }
 
     /** Returns why nothing is done; empty if all was. */
@@ -151,6 +164,11 @@ public final class RepairPlan {
     /** Why not all was mended that could be; empty if nothing stood in the way. */
     public String obstacle() {
         return obstacle;
+    }
+
+    /** Why the {@link org.scoutfs.format.RepairMark} is not set although files change; else empty. */
+    public String markFailure() {
+        return markFailure;
     }
 
     /** Whether another plan, made after this one was applied, would mend more. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.scoutfs.check.Damage;
 
 /** What a {@link Mender} has done, as long as a check agrees that it is done. One thread. */
@@ -27,6 +28,10 @@ final class Repairs {
 
     int count() {
         return repairs.size();
+    }
+
+    boolean anyMatch(Predicate<Damage> test) {
+        return repairs.stream().map(Repair::damage).anyMatch(test);
     }
 
     boolean isEmpty() {

@@ -10,6 +10,9 @@
  * <p><b>Free space</b> follows from what is used. {@link org.scoutfs.repair.SpaceRenewal} empties damaged records of it
  * before all else, and frees what has no owner then; only if all that uses blocks is whole.
  *
+ * <p><b>The mark.</b> A repair's changes are not in the change index. So a plan that changes files, names or attributes
+ * sets a new {@link org.scoutfs.format.RepairMark}, which is checked, applied and undone with the rest.
+ *
  * <p><b>Crashes.</b> Before the first byte of the volume changes, an {@link org.scoutfs.repair.UndoFile} is stable that
  * has all changed bytes as they were. Changed blocks go to free places, as in every commit, and the super block that
  * refers to them is written last. Only a list of free blocks that has one too many is changed in place. So a repair

@@ -24,6 +24,7 @@ import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.RepairMark;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
@@ -244,6 +245,9 @@ public final class CheckCommands {
             if (!plan.obstacle().isEmpty()) {
                 sums.text("obstacle", plan.obstacle());
             }
+            if (!plan.markFailure().isEmpty()) {
+                sums.text("not_marked", plan.markFailure());
+            }
             if (kept != null) {
                 sums.text("undo_file", kept.toString());
             }
@@ -261,6 +265,11 @@ public final class CheckCommands {
                         .append(NameText.of(kept) + " " + NameText.of(metaPath) + "\n");
             } else if (!plan.repairs().isEmpty()) {
                 text.append("Nothing was changed. Add --apply to mend it.\n");
+            }
+            if (!plan.markFailure().isEmpty()) {
+                text.append("Archive agents will not notice this repair: its mark cannot be written, since ")
+                        .append(plan.markFailure() + ". Set it on the mounted volume before an agent starts: ")
+                        .append("setfattr -n " + RepairMark.NAME + " -v \"$(date +%s%N)\" MOUNTPOINT\n");
             }
             if (plan.hasMore()) {
                 text.append("There is more to mend than one run can do: ")

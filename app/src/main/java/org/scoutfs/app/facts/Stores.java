@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -18,29 +19,64 @@ import org.scoutfs.common.Questions;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.error.FsException;
 
-/** Looks at archive stores, again and again if need be. All threads. */
+/**
+ * Looks at archive stores, again and again if need be. All threads.
+ *
+ * <p>Requests to buckets cost money and time. So a bucket is polled only after a rest, and its last answer stands until
+ * the next one comes or is long overdue. A directory is polled each time.
+ */
 public final class Stores {
     /** An answer that took longer than its caller could wait is good for the next one, unless it is as old as this. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /** The first poll of buckets also loads the S3 library, which takes many seconds on a busy host. */
+    private static final long START_TIMEOUT_MS = 20_000;
+
     private final List<String> names;
     private final long patienceMs;
     private final long restNanos;
+    private final Source source;
     private final Questions<Optional<ArchiveProgress>> questions = new Questions<>();
-    private final Map<String, Backlog> known = new ConcurrentHashMap<>();
+    private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
+    private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
+    private final AtomicBoolean started = new AtomicBoolean();
 
-    private record Backlog(@Nullable ArchiveBacklog found, long nanos) {}
+    private record Answer<T>(@Nullable T found, long nanos) {}
+
+    /** Stores and time, which tests replace. */
+    static class Source {
+        ArchiveProgress progress(String store) throws IOException {
+            return ArchiveProgress.of(store);
+        }
+
+        ArchiveBacklog backlog(String store, Map<Long, String> mountPoints) throws FsException, IOException {
+            return ArchiveBacklog.of(store, mountPoints);
+        }
+
+        long nanos() {
+            return System.nanoTime();
+        }
+
+        long startTimeoutMs() {
+            return START_TIMEOUT_MS;
+        }
+    }
 
     /**
      * @param names directories, or {@code s3://BUCKET/PREFIX}
      * @param patienceMs how long stores and volumes have for their answers
-     * @param restMs between two looks at what a store lacks, which open some hundred files
+     * @param restMs between two polls of a bucket, and two looks at what a store lacks, which open some hundred files
      */
     public Stores(List<String> names, long patienceMs, long restMs) {
+        this(names, patienceMs, restMs, new Source());
+    }
+
+    Stores(List<String> names, long patienceMs, long restMs, Source source) {
         this.names = names.stream().map(Storages::shown).distinct().toList();
         this.patienceMs = patienceMs;
         this.restNanos = TimeUnit.MILLISECONDS.toNanos(restMs);
+        this.source = source;
     }
 
     /** @param mounts of this host */
@@ -49,38 +85,50 @@ public final class Stores {
         mounts.stream()
                 .filter(MountFacts::isUp)
                 .forEach(mount -> mountPoints.put(Long.parseUnsignedLong(mount.fsid(), 16), mount.mountPoint()));
-        Map<String, Callable<Optional<ArchiveProgress>>> asked = new LinkedHashMap<>();
+        Map<String, Callable<Optional<ArchiveProgress>>> ofDirectories = new LinkedHashMap<>();
+        Map<String, Callable<Optional<ArchiveProgress>>> ofBuckets = new LinkedHashMap<>();
         for (String path : names) {
-            asked.put(path, () -> {
-                forbidden.put(path, Storages.isForbidden(path));
-                return answer(() -> ArchiveProgress.of(path));
-            });
-            if (age(path) >= restNanos) {
-                // Apart from the others: these are asked of volumes, which may not answer.
-                asked.put("backlog of " + path, () -> {
-                    ArchiveBacklog found =
-                            answer(() -> ArchiveBacklog.of(path, mountPoints)).orElse(null);
-                    known.put(path, new Backlog(found, System.nanoTime()));
-                    return Optional.empty();
+            if (!Storages.isBucket(path)) {
+                ofDirectories.put(path, () -> {
+                    forbidden.put(path, Storages.isForbidden(path));
+                    return answer(() -> source.progress(path));
                 });
+            } else if (isDue(buckets.get(path))) {
+                ofBuckets.put(path, () -> keep(buckets, path, () -> source.progress(path)));
+            }
+            if (isDue(backlogs.get(path))) {
+                // Apart from the others: these are asked of volumes, which may not answer.
+                (Storages.isBucket(path) ? ofBuckets : ofDirectories)
+                        .put("backlog of " + path, () -> keep(backlogs, path, () -> source.backlog(path, mountPoints)));
             }
         }
-        Map<String, Optional<ArchiveProgress>> answers = questions.ask(asked, patienceMs);
+        long deadline = Questions.deadline(started.getAndSet(true) ? patienceMs : patienceMs + source.startTimeoutMs());
+        Questions.Asked<Optional<ArchiveProgress>> inFlight = questions.begin(ofBuckets);
+        Map<String, Optional<ArchiveProgress>> answers = questions.ask(ofDirectories, patienceMs);
+        inFlight.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
         for (String path : names) {
-            ArchiveProgress progress =
-                    answers.getOrDefault(path, Optional.empty()).orElse(null);
-            Backlog backlog = age(path) > restNanos + LATE_NANOS ? null : known.get(path);
-            found.add(new StoreFacts(
-                    path, progress, backlog == null ? null : backlog.found, forbidden.getOrDefault(path, false)));
+            ArchiveProgress progress = Storages.isBucket(path)
+                    ? recent(buckets.get(path))
+                    : answers.getOrDefault(path, Optional.empty()).orElse(null);
+            found.add(new StoreFacts(path, progress, recent(backlogs.get(path)), forbidden.getOrDefault(path, false)));
         }
         return found;
     }
 
-    /** Of what is known. */
-    private long age(String path) {
-        Backlog backlog = known.get(path);
-        return backlog == null ? Long.MAX_VALUE : System.nanoTime() - backlog.nanos;
+    private boolean isDue(@Nullable Answer<?> last) {
+        return last == null || source.nanos() - last.nanos >= restNanos;
+    }
+
+    private <T> @Nullable T recent(@Nullable Answer<T> last) {
+        return last == null || source.nanos() - last.nanos > restNanos + LATE_NANOS ? null : last.found;
+    }
+
+    /** Puts the answer into {@code known}, even if it comes too late for its caller. */
+    private <T> Optional<ArchiveProgress> keep(Map<String, Answer<T>> known, String path, Question<T> question) {
+        T found = answer(question).orElse(null);
+        known.put(path, new Answer<>(found, source.nanos()));
+        return Optional.empty();
     }
 
     private interface Question<T> {

@@ -26,7 +26,7 @@ import org.scoutfs.libc.NameText;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
-    /** A look takes three times as long at the most. */
+    /** A look takes three times as long at the most, but for the first one at a bucket ({@link Stores}). */
     private static final long PATIENCE_MS = 2_000;
 
     /** For questions that go through leaders, which wait two seconds for answers of others. */
@@ -37,7 +37,7 @@ final class Observer {
     private final Stores stores;
     private final Questions<Optional<VolumeState>> volumes = new Questions<>();
 
-    /** @param restMs between two looks at what stores lack */
+    /** @param restMs between two polls of a bucket, and two looks at what stores lack */
     Observer(Path run, List<String> stores, long restMs) {
         this.run = run;
         this.host = new MountReader(run, List.of(), PATIENCE_MS);

@@ -1,0 +1,109 @@
+package org.scoutfs.app.facts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
+
+@Timeout(60)
+class StoresTest {
+    private static final List<String> BUCKET = List.of("s3://tape/one");
+    private static final long MINUTE_MS = 60_000;
+
+    private final Store store = new Store();
+
+    private static final class Store extends Stores.Source {
+        final AtomicInteger polls = new AtomicInteger();
+        final AtomicLong seconds = new AtomicLong();
+        volatile CompletableFuture<Boolean> sound = CompletableFuture.completedFuture(true);
+        long startTimeoutMs = MINUTE_MS;
+
+        @Override
+        ArchiveProgress progress(String name) throws IOException {
+            polls.incrementAndGet();
+            if (!sound.join()) {
+                throw new IOException("down");
+            }
+            return new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING);
+        }
+
+        @Override
+        ArchiveBacklog backlog(String name, Map<Long, String> mountPoints) {
+            return new ArchiveBacklog(1, 0, 0, 0);
+        }
+
+        @Override
+        long nanos() {
+            return TimeUnit.SECONDS.toNanos(seconds.get());
+        }
+
+        @Override
+        long startTimeoutMs() {
+            return startTimeoutMs;
+        }
+    }
+
+    @AfterEach
+    void endPolls() {
+        store.sound.complete(true);
+    }
+
+    private static boolean isUp(Stores stores) throws InterruptedException {
+        return stores.look(List.of()).getFirst().progress() != null;
+    }
+
+    @Test
+    void slowStartIsNoBucketThatIsDown() throws Exception {
+        store.sound = new CompletableFuture<Boolean>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
+        assertThat(isUp(new Stores(BUCKET, 0, 0, store))).isTrue();
+    }
+
+    @Test
+    void bucketThatHangsIsDownAndIsNotAskedAgain() throws Exception {
+        store.sound = new CompletableFuture<>();
+        store.startTimeoutMs = 10;
+        Stores stores = new Stores(BUCKET, 10, 0, store);
+        assertThat(isUp(stores)).isFalse();
+        assertThat(isUp(stores)).isFalse();
+        assertThat(store.polls).hasValueLessThan(2);
+    }
+
+    @Test
+    void lastAnswerOfABucketExpires() throws Exception {
+        Stores stores = new Stores(BUCKET, 10, MINUTE_MS, store);
+        assertThat(isUp(stores)).isTrue();
+        store.sound = new CompletableFuture<>();
+        store.seconds.set(60);
+        assertThat(isUp(stores)).isTrue();
+        store.seconds.set(121);
+        assertThat(isUp(stores)).isFalse();
+    }
+
+    @Test
+    void bucketIsPolledOnceAMinuteAlsoWhileItIsDown() throws Exception {
+        Stores stores = new Stores(BUCKET, MINUTE_MS, MINUTE_MS, store);
+        for (; store.seconds.get() < 180; store.seconds.addAndGet(5)) {
+            assertThat(isUp(stores)).isEqualTo(store.seconds.get() < 60);
+            store.sound = CompletableFuture.completedFuture(false);
+        }
+        assertThat(store.polls).hasValue(3);
+    }
+
+    @Test
+    void directoryIsPolledEachTime() throws Exception {
+        Stores stores = new Stores(List.of("no-such-directory"), MINUTE_MS, MINUTE_MS, store);
+        assertThat(isUp(stores)).isTrue();
+        store.sound = CompletableFuture.completedFuture(false);
+        assertThat(isUp(stores)).isFalse();
+    }
+}

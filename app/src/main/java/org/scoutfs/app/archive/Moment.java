@@ -3,22 +3,50 @@ package org.scoutfs.app.archive;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.BadValue;
 import org.scoutfs.common.PastedText;
+import org.scoutfs.common.TimeSpan;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /**
- * Points in time in options: {@code 2026-03-01}, {@code 2026-03-01 18:30}, with seconds or an offset if need be,
- * {@code 3h} for three hours ago, or seconds since 1970 behind an {@code @}.
+ * Points in time in options.
+ *
+ * <ul>
+ *   <li>A day, which means its last second: {@code 2026-03-01}, {@code 1 Mar 2026}, {@code yesterday}, {@code today}.
+ *   <li>A day with a time, and perhaps a zone: {@code 2026-03-01 8:30}, {@code yesterday 18:30}, and the output of
+ *       {@code date}, {@code date -R}, {@code date -Iseconds}, {@code stat} and {@code ls --full-time}.
+ *   <li>A time alone, which means the last time that the clock showed it: {@code 18:30}.
+ *   <li>{@code now}, or a {@link TimeSpan} before it: {@code 3h}, {@code 2 weeks ago}.
+ *   <li>Seconds since 1970: {@code @1772353800}.
+ * </ul>
  */
 public final class Moment implements ITypeConverter<Moment.At> {
+    /** A span, but no day such as {@code 1 Mar 2026} and no bare number. */
+    private static final Pattern SPAN = Pattern.compile("(?i)(\\d+ ?[a-z][a-z\\d ,]*?(?<=[a-z]))(?: ago)?");
+
+    /** A time of day with its zone, anywhere in a text in capitals. The rest of the text is the day. */
+    private static final Pattern TIME =
+            Pattern.compile("(?:^| |(?<=\\d)T)(?<clock>\\d\\d?:\\d\\d(?::\\d\\d)?)(?:(?<=:\\d\\d:\\d\\d)[.,]\\d{1,9})?"
+                    + "(?: ?(?<half>[AP]M))?(?: ?(?<zone>[+-]\\d\\d(?::?\\d\\d)?|(?!TODAY)[A-Z]{1,5}))?(?= |$)");
+
+    private static final DateTimeFormatter CLOCK_24 = format("H:mm[:ss]");
+    private static final DateTimeFormatter CLOCK_12 = format("h:mm[:ss]a");
+    private static final DateTimeFormatter DAY =
+            format("[EEEE ][EEE ][uuuu-M-d][MMMM d uuuu][MMM d uuuu][d MMMM uuuu][d MMM uuuu]");
+
     /**
-     * What was named: a day ends with its last second.
+     * What was named.
      *
      * @param ago whether seconds count back from now, and not on from 1970
      */
@@ -30,30 +58,90 @@ public final class Moment implements ITypeConverter<Moment.At> {
 
     @Override
     public At convert(String text) {
-        String time = PastedText.strip(text);
-        if (time.matches("@\\d{1,12}")) {
-            return new At(false, Long.parseLong(time.substring(1)));
+        return parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+    }
+
+    /** @param now in the local zone */
+    static At parse(String text, ZonedDateTime now) {
+        String words = PastedText.withPlainBlanks(text).strip().replaceAll(" +", " ");
+        if (words.matches("@\\d{1,12}")) {
+            return new At(false, Long.parseLong(words.substring(1)));
+        }
+        if (words.equalsIgnoreCase("now")) {
+            return new At(true, 0);
+        }
+        Matcher span = SPAN.matcher(words);
+        if (span.matches()) {
+            return new At(true, new TimeSpan().convert(span.group(1)));
+        }
+        if (words.matches("\\d\\d?[/.-]\\d\\d?[/.-]\\d.*")) {
+            throw new BadValue(
+                    "ambiguous order of day and month: '" + text + "'", "YEAR-MONTH-DAY, such as 2026-03-01");
         }
         try {
-            if (time.matches("\\d+[smhdSMHD]")) {
-                return new At(true, new Seconds().convert(time));
-            }
-            return new At(false, date(time.toUpperCase(Locale.ROOT).replaceFirst(" ", "T")));
-        } catch (DateTimeException | TypeConversionException e) {
+            return new At(false, unixSeconds(words.toUpperCase(Locale.ROOT), now));
+        } catch (DateTimeException e) {
             throw new BadValue(
                     "invalid time: '" + text + "'",
-                    "a date such as '2026-03-01 18:30', or how long ago it was, such as 3h");
+                    "a time such as '2026-03-01 18:30', 'yesterday 18:30' or the output of 'date', or how long ago it"
+                            + " was, such as 3h");
         }
     }
 
-    private static long date(String time) {
-        ZoneId here = ZoneId.systemDefault();
-        if (!time.contains("T")) {
-            return LocalDate.parse(time).plusDays(1).atStartOfDay(here).toEpochSecond() - 1;
+    private static long unixSeconds(String words, ZonedDateTime now) {
+        Matcher found = TIME.matcher(words);
+        if (!found.find()) {
+            return day(words, now).plusDays(1).atStartOfDay(now.getZone()).toEpochSecond() - 1;
         }
-        boolean hasOffset = time.matches(".*(Z|[+-]\\d\\d:\\d\\d)");
-        return hasOffset
-                ? OffsetDateTime.parse(time).toEpochSecond()
-                : LocalDateTime.parse(time).atZone(here).toEpochSecond();
+        String half = found.group("half");
+        LocalTime time = half == null
+                ? LocalTime.parse(found.group("clock"), CLOCK_24)
+                : LocalTime.parse(found.group("clock") + half, CLOCK_12);
+        String day = (words.substring(0, found.start()) + words.substring(found.end())).strip();
+        if (day.isEmpty()) {
+            return last(time, now.withZoneSameInstant(zone(found.group("zone"), now)));
+        }
+        ZoneId zone = zone(found.group("zone"), ZonedDateTime.of(day(day, now), time, now.getZone()));
+        return ZonedDateTime.of(day(day, now.withZoneSameInstant(zone)), time, zone)
+                .toEpochSecond();
+    }
+
+    /** On the night when clocks go back, they show some times twice. */
+    private static long last(LocalTime time, ZonedDateTime now) {
+        for (LocalDate day = now.toLocalDate(); ; day = day.minusDays(1)) {
+            ZonedDateTime first = ZonedDateTime.of(day, time, now.getZone());
+            if (!first.isAfter(now)) {
+                ZonedDateTime second = first.withLaterOffsetAtOverlap();
+                return (second.isAfter(now) ? first : second).toEpochSecond();
+            }
+        }
+    }
+
+    private static LocalDate day(String words, ZonedDateTime now) {
+        return switch (words) {
+            case "TODAY" -> now.toLocalDate();
+            case "YESTERDAY" -> now.toLocalDate().minusDays(1);
+            default -> LocalDate.parse(words.replace(",", ""), DAY);
+        };
+    }
+
+    private static ZoneId zone(@Nullable String name, ZonedDateTime near) {
+        if (name == null) {
+            return near.getZone();
+        }
+        ZoneOffset offset = name.matches("[+-].*") ? ZoneOffset.of(name) : ZoneAbbreviations.offset(name, near);
+        if (offset == null) {
+            throw new BadValue(
+                    "ambiguous or unknown time zone: '" + name + "'", "an offset in its place, such as +0530 or -0600");
+        }
+        return offset;
+    }
+
+    private static DateTimeFormatter format(String pattern) {
+        return new DateTimeFormatterBuilder()
+                .parseCaseInsensitive()
+                .appendPattern(pattern)
+                .toFormatter(Locale.US)
+                .withResolverStyle(ResolverStyle.STRICT);
     }
 }

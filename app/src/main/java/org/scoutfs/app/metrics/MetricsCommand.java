@@ -15,6 +15,7 @@ import org.scoutfs.app.facts.WatchCommand;
 import org.scoutfs.app.status.StatusSite;
 import org.scoutfs.app.status.Watch;
 import org.scoutfs.app.status.WebServer;
+import org.scoutfs.common.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -60,6 +61,7 @@ public final class MetricsCommand extends WatchCommand {
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
+            converter = TimeSpan.OrNumber.class,
             defaultValue = "15",
             description = "Wait this long between two files (default ${DEFAULT-VALUE}).")
     private long interval;

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.Failures;
+import org.scoutfs.common.TimeSpan;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.common.progress.WaitLine;
@@ -53,6 +54,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
     @Option(
             names = {"-t", "--timeout"},
             paramLabel = "SECONDS",
+            converter = TimeSpan.OrNumber.class,
             defaultValue = "300",
             description = "Wait no longer than this for each (default ${DEFAULT-VALUE}).")
     private long timeoutSeconds;

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.Failures;
+import org.scoutfs.common.TimeSpan;
 import org.scoutfs.common.progress.WaitLine;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
@@ -40,6 +41,7 @@ public final class UmountCommand extends CommandWithHelp implements Callable<Int
     @Option(
             names = {"-t", "--timeout"},
             paramLabel = "SECONDS",
+            converter = TimeSpan.OrNumber.class,
             defaultValue = "300",
             description = "Wait no longer than this for the daemon (default ${DEFAULT-VALUE}).")
     private long timeoutSeconds;

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.app.archive.Seconds;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.ScrubRecord;
 import org.scoutfs.archive.verify.ContentsScrub;
@@ -19,6 +18,7 @@ import org.scoutfs.common.ByteSizes;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.DeviceErrors;
 import org.scoutfs.common.Failures;
+import org.scoutfs.common.TimeSpan;
 import org.scoutfs.common.mounts.MountedDevices;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.common.progress.Progress;
@@ -87,7 +87,7 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
     @Option(
             names = "--every",
             paramLabel = "TIME",
-            converter = Seconds.class,
+            converter = TimeSpan.class,
             defaultValue = "0",
             description =
                     "Do nothing if the last complete scrub began less than this ago, such as 30d. A scrub that was"

@@ -15,6 +15,7 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
+import org.scoutfs.common.TimeSpan;
 import org.scoutfs.common.mounts.ClusterActivity;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
@@ -81,6 +82,7 @@ public final class TopCommand extends WatchCommand {
     @Option(
             names = {"-d", "--delay"},
             paramLabel = "SECONDS",
+            converter = TimeSpan.OrNumber.class,
             defaultValue = "1",
             description = "Look again after this time (default ${DEFAULT-VALUE}).")
     private long delay;

@@ -1,33 +1,18 @@
 package org.scoutfs.app.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.format.Timespec;
-import picocli.CommandLine.TypeConversionException;
 
-/** Words that people and attributes give. */
+/** Words that attributes give. */
 class ArchiveWordsTest {
     private static final ObjectName OBJECT = new ObjectName(-2L, 3, "ab".repeat(32));
-
-    @ParameterizedTest
-    @CsvSource({"0, 0", "90, 90", "90s, 90", "15m, 900", "12h, 43200", "30d, 2592000"})
-    void spansOfTime(String text, long seconds) {
-        assertThat(new Seconds().convert(text)).isEqualTo(seconds);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "-1", "1w", "d", "1 d", "1.5h", "9999999999"})
-    void otherWordsAreNoSpans(String text) {
-        assertThatThrownBy(() -> new Seconds().convert(text)).isInstanceOf(TypeConversionException.class);
-    }
 
     @Test
     void recordsReadBack() {

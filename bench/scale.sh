@@ -11,7 +11,7 @@ set -euo pipefail
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 built=$(printf %s: "$root"/{core,common,archive}/target/{classes,test-classes})
 case ${1:-} in
-    curves) main=archive.AgentMinute ;;
+    curves) main=archive.agent.AgentMinute ;;
     compare) main=computed.Comparison ;;
     *)
         echo "usage: $0 curves [ROUNDS [SVG]] | compare [FILES]" >&2

@@ -6,22 +6,37 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.HostRandom;
 
 /** An agent's parts on a {@link FakeVolume} and a real directory. */
 public final class AgentFixture {
     public static final int PART = ArchiveStore.PART_BYTES;
+
+    private static final Host SYSTEM = Host.system();
+
+    /** For a whole agent, whose threads wait for each other. */
+    public final Host realTime = SYSTEM;
 
     public final AdjustableClock clock = new AdjustableClock();
     public final FakeVolume volume = new FakeVolume(clock);
@@ -29,6 +44,12 @@ public final class AgentFixture {
     public final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
     public final Path root;
     public boolean stop;
+
+    /** With the clock above, real threads, and random numbers that repeat. */
+    public final Host host = host();
+
+    private @Nullable ArchiveStore open;
+    private final Map<Long, History> histories = new HashMap<>();
 
     public AgentFixture(Path directory) throws IOException {
         this(directory, false);
@@ -38,9 +59,9 @@ public final class AgentFixture {
     public AgentFixture(Path directory, boolean packed) throws IOException {
         this.root = directory.resolve("store");
         if (packed) {
-            ArchiveStore.createPacked(root, 7, volume.fsid());
+            TestStores.createPacked(root, 7, volume.fsid());
         } else {
-            ArchiveStore.create(root, 7, volume.fsid());
+            TestStores.createVersion1(root, 7, volume.fsid());
         }
     }
 
@@ -48,49 +69,72 @@ public final class AgentFixture {
         return ArchiveStore.open(root, 1);
     }
 
-    public Sources sources() throws IOException {
-        return new Sources(List.of(store()));
+    /** An agent has its store open all the time. */
+    private ArchiveStore agentsStore() throws IOException {
+        if (open == null) {
+            open = store();
+        }
+        return open;
     }
 
-    /** As of an agent that was started just now. */
-    public Archiver archiver() throws IOException {
-        return archiver(store(), 0);
+    public Staging staging() throws IOException {
+        return staging(List.of(agentsStore()), false);
     }
 
-    public Archiver archiver(ArchiveStore store, long packNanos) {
+    public Staging staging(List<ArchiveStore> stores, boolean acceptsOlder) {
+        return new Staging(volume, new Sources(volume, stores, acceptsOlder), clock, log, () -> stop);
+    }
+
+    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair) throws IOException {
+        return new Verifier(volume, store, new Sources(volume, all, false), clock, log, repair);
+    }
+
+    /** As of an agent that was started just now, and lets no file wait. */
+    public Archiver archiver() throws FsException, IOException {
+        return archiver(store());
+    }
+
+    public Archiver archiver(ArchiveStore store) throws FsException, IOException {
+        return archiver(store, List.of(store), new CopyOptions(0, true, 1));
+    }
+
+    /** @param all the stores that the agent has */
+    public Archiver archiver(ArchiveStore store, List<ArchiveStore> all, CopyOptions options)
+            throws FsException, IOException {
+        History before = histories.get(store.id());
+        if (before != null && before.isBegun()) {
+            // the agent before has ended in order
+            before.confirmPosition(true);
+        }
+        History history = new History(volume, store, host);
+        histories.put(store.id(), history);
+        history.begin();
         return new Archiver(
-                volume,
-                store,
-                ino -> Stager.stageNow(volume, new Sources(List.of(store)), clock, log, () -> stop, ino),
-                new SameThread(),
-                clock,
-                log,
-                () -> stop,
-                packNanos);
+                volume, store, history, staging(all, false), options, new SameThread(), clock, log, () -> stop);
     }
 
     /** The volume is gone when a record is to be set, and comes back for the next pass. */
     public void archiveWithLossOfTheVolume() throws Exception {
         volume.meanwhile = (call, _) -> volume.alive = call != FakeVolume.Call.SET_RECORD;
-        assertThatThrownBy(() -> archiver().pass()).isInstanceOf(FsException.class);
+        assertThatThrownBy(() -> archiver().pass(false)).isInstanceOf(FsException.class);
         assertThat(store().position().seq()).isZero();
         volume.alive = true;
         volume.meanwhile = (_, _) -> {};
-        archiver().pass();
+        archiver().pass(false);
     }
 
     public Releaser releaser() throws IOException {
-        return new Releaser(volume, List.of(store()), ino -> false, clock, log, () -> stop, false);
+        return new Releaser(volume, List.of(agentsStore()), ino -> false, clock, log, () -> stop, false);
     }
 
     public Stager stager() throws IOException {
-        return new Stager(volume, new Sources(List.of(store())), new SameThread(), clock, log, () -> stop);
+        return new Stager(staging(), new SameThread());
     }
 
     /** A file that is archived and released. */
     public long released(byte[] contents) throws Exception {
         long ino = volume.create(contents);
-        archiver().pass();
+        archiver().pass(false);
         release(ino);
         return ino;
     }
@@ -112,5 +156,16 @@ public final class AgentFixture {
         byte[] bytes = new byte[count];
         new Random(seed).nextBytes(bytes);
         return bytes;
+    }
+
+    private Host host() {
+        Random random = new Random(1);
+        return (Host) Proxy.newProxyInstance(
+                Host.class.getClassLoader(), new Class<?>[] {Host.class}, (_, method, _) -> switch (method.getName()) {
+                    case "clock" -> clock;
+                    case "random" -> (HostRandom) random::nextLong;
+                    case "threads" -> SYSTEM.threads();
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
     }
 }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -52,7 +51,7 @@ class AgentModelTest {
             try {
                 switch (random.nextInt(6)) {
                     case 0, 1 -> user(f, random, pick(f, random));
-                    case 2 -> f.archiver().pass();
+                    case 2 -> f.archiver().pass(false);
                     case 3 -> f.release(pick(f, random));
                     case 4 -> read(f, random);
                     default -> f.releaser().releaseInOrder(0, random.nextInt(10) * 4096L);
@@ -70,12 +69,12 @@ class AgentModelTest {
         f.volume.meanwhile = (_, _) -> {};
         f.clock.pass(100);
         f.volume.inodes.values().forEach(inode -> inode.named = true);
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
         for (long ino : List.copyOf(f.volume.inodes.keySet())) {
             assertThat(f.volume.inode(ino).bytes.length == 0 || f.isArchived(ino))
                     .as("inode %d archived, seed %d", ino, seed)
                     .isTrue();
-            Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+            f.staging().stageNow(ino);
             assertThat(f.volume.inode(ino).offline.isEmpty()).isTrue();
         }
         check(f, seed, STEPS);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.AgentFixture.PART;
 import static org.scoutfs.archive.AgentFixture.bytes;
-import static org.scoutfs.archive.volume.EmbeddedVolume.ROOT;
+import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -29,17 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.prune.KeptObjects;
 import org.scoutfs.archive.prune.PackPruner;
 import org.scoutfs.archive.prune.Pruner;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.verify.Mender;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -96,11 +96,11 @@ class ChangedWhileOfflineTest {
         clock = node.host.clock();
         vfs = node.vfs();
         volume = new EmbeddedVolume(node.host, node.get(), cluster.meta::open);
-        ArchiveStore.create(dir.resolve("files"), 7, volume.fsid());
-        ArchiveStore.createPacked(dir.resolve("packed"), 8, volume.fsid());
+        TestStores.createVersion1(dir.resolve("files"), 7, volume.fsid());
+        TestStores.createPacked(dir.resolve("packed"), 8, volume.fsid());
         stores = List.of(ArchiveStore.open(dir.resolve("files"), 1), ArchiveStore.open(dir.resolve("packed"), 1));
         run(_ -> {
-            file = vfs.create(ROOT, Vfs.ROOT_INO, "f".getBytes(UTF_8), 0644, Modes.O_RDWR)
+            file = vfs.create(CALLER, Vfs.ROOT_INO, "f".getBytes(UTF_8), 0644, Modes.O_RDWR)
                     .file();
             write(0, contents);
             archive();
@@ -180,7 +180,7 @@ class ChangedWhileOfflineTest {
             release();
             change.on(this);
             for (ArchiveStore store : stores) {
-                assertThat(verify(store, null)).isZero();
+                assertThat(verify(store, false)).isZero();
             }
             stage(false);
             assertWhole();
@@ -243,7 +243,7 @@ class ChangedWhileOfflineTest {
             release();
             store(0);
             Volume busy = beforeStaging(Volume.class, volume, _ -> store(0));
-            Stager.stageNow(busy, new Sources(stores), clock, log, () -> false, file.ino());
+            staging(busy, false).stageNow(file.ino());
             assertWhole();
         });
     }
@@ -270,8 +270,8 @@ class ChangedWhileOfflineTest {
             release();
             store(1);
             ArchiveStore files = stores.getFirst();
-            Files.delete(files.path(record(files).object()));
-            assertThat(verify(files, new Mender(stores, clock))).isZero();
+            Files.delete(TestStores.path(files, record(files).object()));
+            assertThat(verify(files, true)).isZero();
             assertThat(record(files).object())
                     .isEqualTo(record(stores.getLast()).object());
             assertComesBackAgain();
@@ -288,7 +288,7 @@ class ChangedWhileOfflineTest {
             store(1);
             for (int i = 0; i < stores.size(); i++) {
                 vfs.setxattr(
-                        ROOT,
+                        CALLER,
                         file.ino(),
                         stores.get(i).recordName().getBytes(UTF_8),
                         old.get(i).text().getBytes(UTF_8),
@@ -298,8 +298,10 @@ class ChangedWhileOfflineTest {
             new Pruner(volume, stores.getFirst(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
             new PackPruner(volume, stores.getLast(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
             for (ArchiveStore store : stores) {
-                assertThat(verify(store, null)).isZero();
+                assertThat(verify(store, false)).as("no record names it").isOne();
             }
+            stage(true);
+            assertWhole();
         });
     }
 
@@ -332,7 +334,7 @@ class ChangedWhileOfflineTest {
         run(_ -> {
             Timespec mtime = vfs.getattr(file.ino()).mtime();
             write(0, bytes(2, 10));
-            vfs.setattr(ROOT, file.ino(), AttributeChanges.NONE.withTimes(null, mtime));
+            vfs.setattr(CALLER, file.ino(), AttributeChanges.NONE.withTimes(null, mtime));
             releaseByHand(0, EVERYTHING);
             assertIsNotStaged();
         });
@@ -400,24 +402,24 @@ class ChangedWhileOfflineTest {
     }
 
     private void truncate(int size) throws FsException {
-        vfs.setattr(ROOT, file.ino(), AttributeChanges.NONE.withSize(size));
+        vfs.setattr(CALLER, file.ino(), AttributeChanges.NONE.withSize(size));
         contents = Arrays.copyOf(contents, size);
     }
 
     private void touch() throws FsException {
-        vfs.setattr(ROOT, file.ino(), AttributeChanges.NONE.withTimes(null, new Timespec(-5, 6)));
+        vfs.setattr(CALLER, file.ino(), AttributeChanges.NONE.withTimes(null, new Timespec(-5, 6)));
     }
 
     private byte[] attribute() throws FsException {
-        return vfs.getxattr(ROOT, file.ino(), OfflineVersion.NAME.getBytes(UTF_8));
+        return vfs.getxattr(CALLER, file.ino(), OfflineVersion.NAME.getBytes(UTF_8));
     }
 
     private void setAttribute(byte[] value) throws FsException {
-        vfs.setxattr(ROOT, file.ino(), OfflineVersion.NAME.getBytes(UTF_8), value, 0, false);
+        vfs.setxattr(CALLER, file.ino(), OfflineVersion.NAME.getBytes(UTF_8), value, 0, false);
     }
 
     private void removeAttribute() throws FsException {
-        vfs.removexattr(ROOT, file.ino(), OfflineVersion.NAME.getBytes(UTF_8));
+        vfs.removexattr(CALLER, file.ino(), OfflineVersion.NAME.getBytes(UTF_8));
     }
 
     private ArchiveRecord record(ArchiveStore store) throws FsException {
@@ -429,11 +431,27 @@ class ChangedWhileOfflineTest {
     private void archive() throws Exception {
         volume.sync();
         for (ArchiveStore store : stores) {
-            try (Archiver archiver =
-                    new Archiver(volume, store, ino -> stage(false), new SameThread(), clock, log, () -> false, 0)) {
-                assertThat(archiver.pass()).as("files that are not archived").isZero();
+            History history = new History(volume, store, node.host);
+            history.begin();
+            try (Archiver archiver = new Archiver(
+                    volume,
+                    store,
+                    history,
+                    staging(volume, false),
+                    new CopyOptions(0, true, 1),
+                    new SameThread(),
+                    clock,
+                    log,
+                    () -> false)) {
+                assertThat(archiver.pass(false))
+                        .as("files that are not archived")
+                        .isZero();
             }
         }
+    }
+
+    private Staging staging(Volume on, boolean acceptOlder) {
+        return new Staging(on, new Sources(on, stores, acceptOlder), clock, log, () -> false);
     }
 
     private Releaser releaser() {
@@ -449,12 +467,12 @@ class ChangedWhileOfflineTest {
     }
 
     private void stage(boolean acceptOlder) throws IOException, FsException {
-        Stager.stageNow(volume, new Sources(stores, acceptOlder), clock, log, () -> false, file.ino());
+        staging(volume, acceptOlder).stageNow(file.ino());
     }
 
     /** @return how many files are damaged */
-    private long verify(ArchiveStore store, @Nullable Mender mender) throws Exception {
-        Verifier verifier = new Verifier(volume, store, log, mender);
+    private long verify(ArchiveStore store, boolean repair) throws Exception {
+        Verifier verifier = new Verifier(volume, store, new Sources(volume, stores, false), clock, log, repair);
         verifier.verify(file.ino());
         return verifier.damaged();
     }

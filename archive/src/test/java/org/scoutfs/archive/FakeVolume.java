@@ -95,6 +95,10 @@ public final class FakeVolume implements Volume {
 
     private final AdjustableClock clock;
     private long lastSeq;
+
+    /** Only its attributes count. */
+    public final Inode root = new Inode();
+
     private long lastIno = 1024;
 
     public Meanwhile meanwhile = (call, ino) -> {};
@@ -108,7 +112,7 @@ public final class FakeVolume implements Volume {
     /** Whether it takes many files with one call. */
     public boolean batches;
 
-    Space space = new Space(1000L * BLOCK, 1000L * BLOCK);
+    Space space = new Space(1L << 40, 1L << 40);
 
     FakeVolume(AdjustableClock clock) {
         this.clock = clock;
@@ -173,6 +177,21 @@ public final class FakeVolume implements Volume {
     }
 
     @Override
+    public long stableSeq() {
+        return lastSeq;
+    }
+
+    @Override
+    public long changeSeq(long ino) {
+        return lastSeq;
+    }
+
+    @Override
+    public long lookup(long directory, byte[] name) throws FsException {
+        throw new FsException(Errno.ENOENT);
+    }
+
+    @Override
     public String ident() {
         return "f.000000.r.000000";
     }
@@ -199,7 +218,7 @@ public final class FakeVolume implements Volume {
     @Override
     public VolumeFile open(long ino, Access access) throws FsException {
         checkAlive();
-        Inode inode = inodes.get(ino);
+        Inode inode = ino == ROOT ? root : inodes.get(ino);
         if (inode == null || !inode.named) {
             throw new FsException(Errno.ESTALE);
         }
@@ -312,7 +331,9 @@ public final class FakeVolume implements Volume {
         }
 
         private void before(Call call) throws FsException {
-            meanwhile.happens(call, ino);
+            if (ino != ROOT) {
+                meanwhile.happens(call, ino);
+            }
             checkAlive();
         }
 
@@ -328,6 +349,11 @@ public final class FakeVolume implements Volume {
                     offline,
                     inode.mtime,
                     inode.ctime);
+        }
+
+        @Override
+        public Owner owner() {
+            return new Owner(0, 0, 0100644);
         }
 
         @Override

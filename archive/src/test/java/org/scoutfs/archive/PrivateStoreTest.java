@@ -7,14 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentSession;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -36,11 +35,9 @@ class PrivateStoreTest {
     private Path dir;
 
     private static void runOnce(AgentFixture agent) throws Exception {
-        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, true, false, 1, 1, 1, 1, 0);
-        try (AgentSession session = new AgentSession(
-                agent.volume, List.of(agent.store()), options, agent.clock, agent.log, new CountDownLatch(1))) {
-            assertThat(session.run()).isTrue();
-        }
+        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, true, false, 1, 1, 1, 1, 0, 0);
+        assertThat(new Agent(List.of(agent.store()), options, agent.realTime, agent.log, _ -> agent.volume).run())
+                .isTrue();
     }
 
     private static int permissions(Path path) throws IOException {

@@ -46,7 +46,7 @@ final class RandomUser {
     }
 
     private static void with(Vfs vfs, Node node, Call call) throws FsException {
-        vfs.lookup(EmbeddedVolume.ROOT, node.ino, bytes("."));
+        vfs.lookup(EmbeddedVolume.CALLER, node.ino, bytes("."));
         try {
             call.run(node.ino);
         } finally {
@@ -122,9 +122,9 @@ final class RandomUser {
                 List.of(parent, made),
                 () -> with(vfs, parent, ino -> {
                     Attributes now = switch (kind) {
-                        case 0 -> vfs.symlink(EmbeddedVolume.ROOT, ino, bytes(name), bytes("" + target));
-                        case 1 -> vfs.mkdir(EmbeddedVolume.ROOT, ino, bytes(name), 0755);
-                        default -> vfs.mknod(EmbeddedVolume.ROOT, ino, bytes(name), Modes.S_IFREG | 0644, 0);
+                        case 0 -> vfs.symlink(EmbeddedVolume.CALLER, ino, bytes(name), bytes("" + target));
+                        case 1 -> vfs.mkdir(EmbeddedVolume.CALLER, ino, bytes(name), 0755);
+                        default -> vfs.mknod(EmbeddedVolume.CALLER, ino, bytes(name), Modes.S_IFREG | 0644, 0);
                     };
                     made.ino = now.ino();
                     vfs.forget(now.ino(), 1);
@@ -151,9 +151,9 @@ final class RandomUser {
                     List.of(parent),
                     () -> with(vfs, parent, ino -> {
                         if (node.isDirectory()) {
-                            vfs.rmdir(EmbeddedVolume.ROOT, ino, bytes(name.name()));
+                            vfs.rmdir(EmbeddedVolume.CALLER, ino, bytes(name.name()));
                         } else {
-                            vfs.unlink(EmbeddedVolume.ROOT, ino, bytes(name.name()));
+                            vfs.unlink(EmbeddedVolume.CALLER, ino, bytes(name.name()));
                         }
                     }));
             return;
@@ -172,7 +172,7 @@ final class RandomUser {
                                 vfs,
                                 parent,
                                 to -> with(vfs, node, ino -> {
-                                    vfs.link(EmbeddedVolume.ROOT, ino, to, bytes(newName));
+                                    vfs.link(EmbeddedVolume.CALLER, ino, to, bytes(newName));
                                     vfs.forget(ino, 1);
                                 })));
             }
@@ -196,7 +196,12 @@ final class RandomUser {
                                     vfs,
                                     target,
                                     other -> vfs.rename(
-                                            EmbeddedVolume.ROOT, one, bytes(name.name()), other, bytes(newName), 0))));
+                                            EmbeddedVolume.CALLER,
+                                            one,
+                                            bytes(name.name()),
+                                            other,
+                                            bytes(newName),
+                                            0))));
         }
     }
 
@@ -215,7 +220,7 @@ final class RandomUser {
                     () -> with(
                             vfs,
                             changed,
-                            ino -> vfs.setattr(EmbeddedVolume.ROOT, ino, AttributeChanges.NONE.withMode(mode))));
+                            ino -> vfs.setattr(EmbeddedVolume.CALLER, ino, AttributeChanges.NONE.withMode(mode))));
             return;
         }
         String name = "user.a" + random.nextInt(3);
@@ -229,9 +234,9 @@ final class RandomUser {
                 List.of(),
                 () -> with(vfs, changed, ino -> {
                     if (remove) {
-                        vfs.removexattr(EmbeddedVolume.ROOT, ino, bytes(name));
+                        vfs.removexattr(EmbeddedVolume.CALLER, ino, bytes(name));
                     } else {
-                        vfs.setxattr(EmbeddedVolume.ROOT, ino, bytes(name), bytes(value), 0, false);
+                        vfs.setxattr(EmbeddedVolume.CALLER, ino, bytes(name), bytes(value), 0, false);
                     }
                 }));
     }
@@ -249,7 +254,7 @@ final class RandomUser {
                     next,
                     List.of(changed),
                     () -> with(vfs, changed, ino -> {
-                        vfs.setattr(EmbeddedVolume.ROOT, ino, AttributeChanges.NONE.withSize(0L));
+                        vfs.setattr(EmbeddedVolume.CALLER, ino, AttributeChanges.NONE.withSize(0L));
                         write(vfs, ino, 0, before.bytes);
                     }));
         }
@@ -259,7 +264,7 @@ final class RandomUser {
     }
 
     private static void write(Vfs vfs, long ino, int offset, byte[] bytes) throws FsException {
-        OpenFile file = vfs.open(EmbeddedVolume.ROOT, ino, Modes.O_RDWR);
+        OpenFile file = vfs.open(EmbeddedVolume.CALLER, ino, Modes.O_RDWR);
         try {
             vfs.write(file, offset, MemorySegment.ofArray(bytes), false);
         } finally {
@@ -297,7 +302,7 @@ final class RandomUser {
                 List.of(changed),
                 () -> with(vfs, changed, ino -> {
                     if (truncate) {
-                        vfs.setattr(EmbeddedVolume.ROOT, ino, AttributeChanges.NONE.withSize((long) end));
+                        vfs.setattr(EmbeddedVolume.CALLER, ino, AttributeChanges.NONE.withSize((long) end));
                         return;
                     }
                     write(vfs, ino, offset, written);

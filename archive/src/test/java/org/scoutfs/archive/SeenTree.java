@@ -66,7 +66,7 @@ final class SeenTree {
         paths.put(path, inode);
         if (Modes.isDirectory(inode.attributes.mode())) {
             for (byte[] name : names(ino)) {
-                long child = vfs.lookup(EmbeddedVolume.ROOT, ino, name).ino();
+                long child = vfs.lookup(EmbeddedVolume.CALLER, ino, name).ino();
                 add((path.equals("/") ? path : path + "/") + text(name), child);
                 vfs.forget(child, 1);
             }
@@ -76,19 +76,19 @@ final class SeenTree {
     private Inode look(long ino) throws FsException {
         Attributes found = vfs.getattr(ino);
         SortedMap<String, String> xattrs = new TreeMap<>();
-        for (byte[] name : vfs.listxattr(EmbeddedVolume.ROOT, ino)) {
-            xattrs.put(text(name), text(vfs.getxattr(EmbeddedVolume.ROOT, ino, name)));
+        for (byte[] name : vfs.listxattr(EmbeddedVolume.CALLER, ino)) {
+            xattrs.put(text(name), text(vfs.getxattr(EmbeddedVolume.CALLER, ino, name)));
         }
         boolean readable = Modes.isRegular(found.mode()) && (waits || found.offlineBlocks() == 0);
         return new Inode(
                 found,
                 xattrs,
-                Modes.isSymlink(found.mode()) ? text(vfs.readlink(EmbeddedVolume.ROOT, ino)) : null,
+                Modes.isSymlink(found.mode()) ? text(vfs.readlink(EmbeddedVolume.CALLER, ino)) : null,
                 readable ? read(ino, (int) found.size()) : null);
     }
 
     private byte[] read(long ino, int size) throws FsException {
-        OpenFile file = vfs.open(EmbeddedVolume.ROOT, ino, Modes.O_NOATIME);
+        OpenFile file = vfs.open(EmbeddedVolume.CALLER, ino, Modes.O_NOATIME);
         try {
             byte[] bytes = new byte[size + 1];
             int done = 0;
@@ -105,7 +105,7 @@ final class SeenTree {
 
     private List<byte[]> names(long dir) throws FsException {
         List<byte[]> names = new ArrayList<>();
-        OpenFile open = vfs.open(EmbeddedVolume.ROOT, dir, 0);
+        OpenFile open = vfs.open(EmbeddedVolume.CALLER, dir, 0);
         try {
             vfs.readdir(open, 0, false, (name, ino, mode, next, attributes) -> {
                 String text = text(name);

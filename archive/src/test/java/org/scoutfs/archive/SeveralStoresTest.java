@@ -15,15 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
-import org.scoutfs.archive.verify.Mender;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.format.Timespec;
 
@@ -48,7 +46,7 @@ class SeveralStoresTest {
     void make() throws Exception {
         f = new AgentFixture(dir);
         files = f.store();
-        ArchiveStore.createPacked(dir.resolve("packed"), 8, f.volume.fsid());
+        TestStores.createPacked(dir.resolve("packed"), 8, f.volume.fsid());
         packed = ArchiveStore.open(dir.resolve("packed"), 1);
         ino = f.volume.create(bytes(1, 5000));
     }
@@ -60,15 +58,17 @@ class SeveralStoresTest {
     }
 
     private void archive(ArchiveStore into) throws Exception {
-        assertThat(f.archiver(into, 0).pass()).isZero();
+        assertThat(f.archiver(into, List.of(files, packed), new CopyOptions(0, true, 1))
+                        .pass(false))
+                .isZero();
     }
 
     private void stage() throws Exception {
-        Stager.stageNow(f.volume, new Sources(List.of(files, packed)), f.clock, f.log, () -> false, ino);
+        f.staging(List.of(files, packed), false).stageNow(ino);
     }
 
     private Path object() throws IOException {
-        return files.path(f.record(ino).object());
+        return TestStores.path(files, f.record(ino).object());
     }
 
     private Path pack() throws IOException {
@@ -105,6 +105,8 @@ class SeveralStoresTest {
             Files.write(lost, damaged);
             stage();
             assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(1, 5000));
+            assertThat(release()).isEqualTo(Releaser.Outcome.REFUSED);
+            Files.write(lost, whole);
             assertThat(release()).isEqualTo(Releaser.Outcome.RELEASED);
             Files.delete(lost);
             stage();
@@ -142,19 +144,19 @@ class SeveralStoresTest {
         archive(packed);
         release();
         Files.delete(object());
-        Verifier verifier = new Verifier(f.volume, files, f.log, new Mender(List.of(files, packed), f.clock));
+        Verifier verifier = f.verifier(files, List.of(files, packed), true);
         verifier.verify(ino);
         assertThat(verifier.summary())
                 .endsWith("damaged or missing 0; not archived at their present version 0; made anew 1");
         Files.delete(pack());
-        verifier = new Verifier(f.volume, packed, f.log, new Mender(List.of(files, packed), f.clock));
+        verifier = f.verifier(packed, List.of(files, packed), true);
         verifier.verify(ino);
         assertThat(verifier.damaged()).isZero();
         Files.delete(object());
         stage();
         assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(1, 5000));
         // online: the volume itself has the contents
-        new Verifier(f.volume, files, f.log, new Mender(List.of(files), f.clock)).verify(ino);
+        f.verifier(files, List.of(files), true).verify(ino);
         assertThat(object()).exists();
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import org.scoutfs.archive.store.ArchiveStore;
 
 /** A directory with an archive store, and what it has to give back. */
 final class StoreForTest {
@@ -21,9 +20,9 @@ final class StoreForTest {
         this.root = root;
         this.packed = packed;
         if (packed) {
-            ArchiveStore.createPacked(root, id, FSID);
+            TestStores.createPacked(root, id, FSID);
         } else {
-            ArchiveStore.create(root, id, FSID);
+            TestStores.createVersion1(root, id, FSID);
         }
     }
 

@@ -123,4 +123,13 @@ public record CatalogInode(
         }
         return new CatalogInode(item, xattrs, target, runs);
     }
+
+    /** With the item of the latest format version, which holds all that earlier ones do. */
+    public byte[] encode() {
+        return encode(2);
+    }
+
+    public CatalogInode withXattrs(List<Xattr> others) {
+        return new CatalogInode(item, others, target, runs);
+    }
 }

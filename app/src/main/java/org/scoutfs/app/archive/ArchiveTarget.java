@@ -76,6 +76,27 @@ public final class ArchiveTarget {
         return volume;
     }
 
+    /** A store on its own volume would archive its own objects for ever, and be lost with the volume. */
+    static void requireOutside(Volume volume, Path store) throws FsException {
+        Path there = store.toAbsolutePath();
+        while (!Files.isDirectory(there) && there.getParent() != null) {
+            there = there.getParent();
+        }
+        long fsid;
+        try (Volume other = new MountedVolume(NameText.of(there))) {
+            fsid = other.fsid();
+        } catch (FsException e) {
+            // no volume
+            return;
+        }
+        if (fsid == volume.fsid()) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    NameText.of(store)
+                            + " is on the volume that it is to keep: name a place on other disks, or a bucket");
+        }
+    }
+
     /** The inode number of a file on the mount. */
     long ino(Path file) throws FsException {
         try {

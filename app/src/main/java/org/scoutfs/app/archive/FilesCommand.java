@@ -1,15 +1,14 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
@@ -40,10 +39,13 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
             description = "Name files on the mount, or directories for all files in them.")
     private List<Path> files = List.of();
 
+    /** Whether all that was named could be found. */
+    private boolean complete = true;
+
     /** What is done with each file. */
     @FunctionalInterface
     interface Action {
-        void on(Path file, long ino) throws FsException, IOException;
+        void on(Path file, long ino) throws FsException, IOException, InterruptedException;
     }
 
     /** @return whether it succeeded for all files */
@@ -58,7 +60,7 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         try (Host host = Host.system()) {
             List<ArchiveStore> stores = target.stores(host);
             try (Volume volume = target.volume(stores)) {
-                return run(volume, stores, host, target.log()) ? 0 : Failures.FAILED;
+                return run(volume, stores, host, target.log()) && complete ? 0 : Failures.FAILED;
             }
         }
     }
@@ -72,28 +74,55 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         return "name files, or --all";
     }
 
-    final void forEachFile(Action action) throws FsException, IOException {
+    /** Whether a file was named by itself, and not found in a directory. */
+    final boolean isNamed(Path file) {
+        return files.contains(file);
+    }
+
+    /** A name that cannot be found or listed is reported, and the others go on. */
+    final void forEachFile(Action action) throws FsException, IOException, InterruptedException {
         for (Path named : files) {
-            if (Files.isDirectory(named, LinkOption.NOFOLLOW_LINKS)) {
-                forEachIn(named, action);
-            } else {
-                action.on(named, target.ino(named));
-            }
+            visit(named, true, action);
         }
     }
 
-    private void forEachIn(Path directory, Action action) throws FsException, IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            Iterator<Path> found = tree.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-                    .iterator();
-            while (found.hasNext()) {
-                Path file = found.next();
-                action.on(file, target.ino(file));
+    private void visit(Path path, boolean named, Action action) throws FsException, IOException, InterruptedException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            visitAll(path, action);
+        } else if (named || Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            long ino;
+            try {
+                ino = target.ino(path);
+            } catch (FsException e) {
+                if (named && files.size() == 1) {
+                    throw e;
+                }
+                failed(Failures.line(e));
+                return;
             }
-        } catch (UncheckedIOException e) {
-            IOException cause = Objects.requireNonNull(e.getCause());
-            throw new FsException(
-                    Failures.errno(cause), "cannot list " + NameText.of(directory) + ": " + Reason.of(cause), cause);
+            action.on(path, ino);
         }
+    }
+
+    private void visitAll(Path directory, Action action) throws FsException, IOException, InterruptedException {
+        DirectoryStream<Path> entries;
+        try {
+            entries = Files.newDirectoryStream(directory);
+        } catch (IOException e) {
+            failed("cannot list " + NameText.of(directory) + ": " + Reason.of(e));
+            return;
+        }
+        try (entries) {
+            for (Path entry : entries) {
+                visit(entry, false, action);
+            }
+        } catch (DirectoryIteratorException e) {
+            failed("cannot list " + NameText.of(directory) + ": " + Reason.of(Objects.requireNonNull(e.getCause())));
+        }
+    }
+
+    private void failed(String problem) {
+        complete = false;
+        target.log().problem(problem);
     }
 }

@@ -2,9 +2,11 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.volume.MountedVolume;
@@ -36,15 +38,25 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
     @Option(
             names = "--packed",
             description = "Put small files together into objects of 64 MiB, for tapes and for millions of small files."
-                    + " Buckets are always packed. Agents of earlier releases refuse such a store.")
+                    + " Buckets are always packed.")
     private boolean packed;
+
+    @Option(
+            names = "--contents",
+            paramLabel = "PLACE",
+            description = "Keep the contents of files in this empty directory or bucket, such as one that takes only"
+                    + " a cold class. The store has all else, and remembers the place with its options.")
+    private @Nullable String contents;
 
     @Override
     public Integer call() throws FsException {
+        if (contents != null && target.stores().names().size() > 1) {
+            throw new FsException(Errno.EINVAL, "--contents is for one store: make each with a command of its own");
+        }
         try (Host host = Host.system();
                 Volume volume = new MountedVolume(target.mountPath())) {
             for (String store : target.stores().names()) {
-                make(store, host, volume.fsid());
+                make(store, host, volume);
                 target.log()
                         .plain("%s is the archive store of the volume with fsid %016x"
                                 .formatted(Storages.shown(store), volume.fsid()));
@@ -56,24 +68,30 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
         return 0;
     }
 
-    private void make(String store, Host host, long fsid) throws IOException {
-        long id = host.random().nextNonZeroLong();
-        if (Storages.isBucket(store)) {
-            try (ObjectStorage storage = target.stores().storage(store, host)) {
-                ArchiveStore.createPacked(storage, id, fsid);
+    private void make(String store, Host host, Volume volume) throws FsException, IOException {
+        boolean packs = packed || Storages.isBucket(contents == null ? store : contents);
+        NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
+        try (ObjectStorage control = place(store, host, volume)) {
+            if (contents == null) {
+                made.create(control);
+            } else {
+                try (ObjectStorage other = place(contents, host, volume)) {
+                    made.create(control, other);
+                }
             }
-            return;
-        }
-        if (packed) {
-            ArchiveStore.createPacked(NameText.path(store), id, fsid);
-        } else {
-            ArchiveStore.create(NameText.path(store), id, fsid);
-        }
-        try (ArchiveStore made = ArchiveStore.open(NameText.path(store), id)) {
-            String exposure = made.exposure();
-            if (!exposure.isEmpty()) {
-                target.log().problem(ArchiveTrouble.exposed(exposure));
+            if (control.directory() != null) {
+                String exposure = ArchiveStore.openControl(control, made.id()).exposure();
+                if (!exposure.isEmpty()) {
+                    target.log().problem(ArchiveTrouble.exposed(exposure));
+                }
             }
         }
+    }
+
+    private ObjectStorage place(String name, Host host, Volume volume) throws FsException, IOException {
+        if (!Storages.isBucket(name)) {
+            ArchiveTarget.requireOutside(volume, NameText.path(name));
+        }
+        return target.stores().storage(name, host);
     }
 }

@@ -87,7 +87,7 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
                     + Counted.of(states.states().size(), "state") + " of the catalog");
         }
         KeptObjects history = KeptObjects.of(catalog, store);
-        Pruning pruning = store.isPacked()
+        Pruning pruning = store.version() >= 3
                 ? new PackPruner(volume, store, host.clock(), log, history, minAge, dryRun)
                 : new Pruner(volume, store, host.clock(), log, history, minAge, dryRun);
         pruning.prune();

@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -18,8 +19,8 @@ import picocli.CommandLine.Option;
         name = "release",
         description = {
             "Free the space of archived files on the data device.",
-            "A file is released only if its present version is in the archive. The exit code is 1 if a file was not"
-                    + " released."
+            "A file is released only if each store has a sound copy of its present version: warm copies are read back,"
+                    + " cold ones compared by checksum. The exit code is 1 if a file was not released."
         },
         footer = {
             "",
@@ -39,17 +40,24 @@ public final class ReleaseCommand extends FilesCommand {
     }
 
     @Override
-    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log) throws FsException, IOException {
-        Releaser releaser = new Releaser(volume, stores, ino -> false, host.clock(), log, () -> false, dryRun);
+    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
+            throws FsException, IOException, InterruptedException {
+        // a store that is only lent needs no copy, unless there is no other
+        List<ArchiveStore> own = stores.stream()
+                .filter(store -> Ownership.isOwner(volume, store))
+                .toList();
+        Releaser releaser = new Releaser(
+                volume, own.isEmpty() ? stores : own, ino -> false, host.clock(), log, () -> false, dryRun);
         AtomicBoolean complete = new AtomicBoolean(true);
         forEachFile((file, ino) -> {
-            String problem = switch (releaser.release(ino, 0).outcome()) {
-                case RELEASED, NOTHING -> null;
-                case REFUSED -> ""; // the releaser has said why
-                case NOT_ARCHIVED -> "its present version is not archived";
-                case KEPT -> "it is being executed";
-                case CHANGED -> "it is being changed";
-            };
+            String problem =
+                    switch ((isNamed(file) ? releaser.releaseNamed(ino) : releaser.release(ino, 0)).outcome()) {
+                        case RELEASED, NOTHING -> null;
+                        case REFUSED -> ""; // the releaser has said why
+                        case NOT_ARCHIVED -> "its present version is not archived";
+                        case KEPT -> "it is being executed";
+                        case CHANGED -> "it is being changed";
+                    };
             if (problem != null) {
                 complete.set(false);
                 if (!problem.isEmpty()) {

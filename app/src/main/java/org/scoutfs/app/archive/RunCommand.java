@@ -1,12 +1,17 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.CommandWithHelp;
 import org.scoutfs.common.Failures;
 import org.scoutfs.common.Signals;
@@ -78,10 +83,21 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                     + " ${DEFAULT-VALUE}.")
     private long keep;
 
+    @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "10s",
+            description = "Copy a file when it was unchanged for this time. Large files wait longer, up to an hour;"
+                    + " a file that keeps changing is copied after six times its wait. Default: ${DEFAULT-VALUE}.")
+    private long settle;
+
     @Option(names = "--stage-only", description = "Only bring contents back for programs that wait.")
     private boolean stageOnly;
 
-    @Option(names = "--once", description = "End when everything is archived and no program waits.")
+    @Option(
+            names = "--once",
+            description = "End when everything is archived and no program waits. No file waits to settle.")
     private boolean once;
 
     @Option(
@@ -110,7 +126,8 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "5s",
-            description = "Look for changed files this often. Default: ${DEFAULT-VALUE}.")
+            description = "Look for changed files this often, and before each state of the catalog. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private long interval;
 
     @Option(
@@ -134,11 +151,26 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
         try (Host host = Host.system()) {
-            Agent agent = new Agent(
-                    target.stores(host), options, host.clock(), target.log(), path -> new MountedVolume(path));
+            List<ArchiveStore> stores = target.stores(host);
+            Agent agent = new Agent(stores, options, host, target.log(), path -> open(path, stores));
             Signals.on("TERM", agent::stop);
             Signals.on("INT", agent::stop);
             return agent.run() ? 0 : Failures.FAILED;
+        }
+    }
+
+    private Volume open(String path, List<ArchiveStore> stores) throws FsException {
+        Volume volume = new MountedVolume(path);
+        try {
+            for (ArchiveStore store : stageOnly ? List.<ArchiveStore>of() : stores) {
+                for (Path directory : Ownership.isOwner(volume, store) ? store.directories() : List.<Path>of()) {
+                    ArchiveTarget.requireOutside(volume, directory);
+                }
+            }
+            return volume;
+        } catch (FsException e) {
+            volume.close();
+            throw e;
         }
     }
 
@@ -161,7 +193,8 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                 stages,
                 interval * 1000,
                 pollMs,
-                catalogInterval * 1000);
+                catalogInterval * 1000,
+                settle);
     }
 
     private void check(boolean holds, String text) {

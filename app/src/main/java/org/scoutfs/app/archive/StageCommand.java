@@ -2,16 +2,15 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.StageAll;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.Failures;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
@@ -22,7 +21,8 @@ import picocli.CommandLine.Option;
         name = "stage",
         description = {
             "Bring files back from the archive before programs need them.",
-            "No agent has to run for that. The exit code is 1 if the archive lacks a part of a file."
+            "No agent has to run for that. Cold copies are all ordered at once, and waited for. The exit code is 1 if"
+                    + " the archive lacks a part of a file, or a file does not fit."
         },
         footer = {"", "Example:", "  scoutfs archive stage -p /mnt/volume --store /mnt/tape /mnt/volume/a/file"})
 public final class StageCommand extends FilesCommand {
@@ -45,21 +45,31 @@ public final class StageCommand extends FilesCommand {
     @Override
     boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
             throws FsException, IOException, InterruptedException {
-        Sources sources = new Sources(stores, acceptOlder);
-        AtomicBoolean complete = new AtomicBoolean(true);
-        if (all) {
-            complete.set(new StageAll(volume, sources, host.clock(), log).run() == 0);
-        }
-        forEachFile((file, ino) -> {
-            try {
-                Stager.stageNow(volume, sources, host.clock(), log, () -> false, ino);
-            } catch (DamagedObjectException e) {
-                log.problem(NameText.of(file) + ": " + e.getMessage());
-                complete.set(false);
-            } catch (FsException e) {
-                throw new FsException(e.errno(), "cannot bring back " + NameText.of(file) + ": " + Failures.line(e), e);
+        try (BulkStage stage = new BulkStage(volume, new Sources(volume, stores, acceptOlder), host, log)) {
+            if (all) {
+                stage.addAll();
             }
-        });
-        return complete.get();
+            forEachFile((file, ino) -> stage.add(ino, NameText.of(file)));
+            long failed = stage.finish();
+            if (failed > 1) {
+                log.problem(Counted.of(failed, "file is", "files are") + " not staged");
+            }
+            return failed == 0;
+        } finally {
+            saveUses(volume, stores, log);
+        }
+    }
+
+    private static void saveUses(Volume volume, List<ArchiveStore> stores, AgentLog log) {
+        for (ArchiveStore store : stores) {
+            try {
+                if (Ownership.isOwner(volume, store)) {
+                    store.uses().saveOfCommand();
+                }
+            } catch (IOException e) {
+                log.problem("the staged files may be released again soon, since " + store.location()
+                        + " cannot be written: " + Reason.of(e));
+            }
+        }
     }
 }

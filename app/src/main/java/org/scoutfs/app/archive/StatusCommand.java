@@ -2,9 +2,16 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedSet;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.output.ListingCommand;
 import org.scoutfs.common.output.NamedValues;
@@ -12,7 +19,6 @@ import org.scoutfs.common.output.Output;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
-import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,7 +31,8 @@ import picocli.CommandLine.Mixin;
         },
         footer = {
             "",
-            "behind: changed files that were not looked at yet, at most 1000. Counts are since the start of the agent.",
+            "behind: changed files that were not looked at yet, at most 1000. to_try_again: files that settle, are"
+                    + " being copied, or have failed. Counts are since the start of the agent.",
             "",
             "Example:",
             "  scoutfs archive status -p /mnt/volume --store /mnt/tape"
@@ -53,24 +60,40 @@ public final class StatusCommand extends ListingCommand {
 
     private static void show(Volume volume, ArchiveStore store, Output out) throws FsException, IOException {
         out.row(present(volume, store));
-        for (ArchiveStore.AgentStatus status : store.statuses()) {
+        for (AgentStatuses.Status status : store.statuses().list()) {
             out.decoration("\n");
             out.row(agent(status));
         }
     }
 
     private static NamedValues present(Volume volume, ArchiveStore store) throws FsException, IOException {
-        StorePosition position = store.position();
-        int behind = volume.changed(new SeqEntry(position.seq(), position.ino() + 1), LIMIT)
+        StorePosition position = History.position(volume, store);
+        int behind = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), LIMIT)
+                .next()
                 .size();
         NamedValues values = new NamedValues(NamedValues.Style.COLON)
                 .text("store", "%016x".formatted(store.id()))
                 .text("fsid", "%016x".formatted(store.fsid()))
                 .unsigned("position", position.seq())
                 .unsigned("behind", behind)
-                .unsigned("to_try_again", position.again().size())
+                .unsigned("to_try_again", position.left())
                 .unsigned("data_used_percent", volume.space().usedPercent())
                 .unsigned("waiting", waiting(volume));
+        String broken = Ownership.isOwner(volume, store) ? History.whyBroken(volume, store) : null;
+        if (broken != null) {
+            values.text("history", broken + "; the next agent begins a new one");
+        }
+        SortedSet<Long> damaged = store.damage().inos();
+        if (!damaged.isEmpty()) {
+            values.unsigned("damaged_files", damaged.size());
+        }
+        int named = 0;
+        for (long ino : damaged.stream().limit(AgentTroubles.MAX_NAMED).toList()) {
+            DamageNotes.Note note = store.damage().get(ino);
+            if (note != null) {
+                values.text("damaged_file_" + ++named, note.text());
+            }
+        }
         String exposure = store.exposure();
         return exposure.isEmpty() ? values : values.text("warning", ArchiveTrouble.exposed(exposure));
     }
@@ -89,7 +112,7 @@ public final class StatusCommand extends ListingCommand {
     }
 
     /** What an agent wrote: lines of a name, a blank and a value. */
-    private static NamedValues agent(ArchiveStore.AgentStatus status) {
+    private static NamedValues agent(AgentStatuses.Status status) {
         NamedValues values = new NamedValues(NamedValues.Style.COLON).text("agent", status.agent());
         for (String line : status.text().lines().toList()) {
             String[] words = line.split(" ", 2);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -43,9 +44,11 @@ public final class StoreOptions {
         List<ArchiveStore> opened = new ArrayList<>();
         for (String store : stores) {
             try {
-                opened.add(ArchiveStore.open(storage(store, host), host.random().nextLong()));
+                opened.add(Storages.openStore(store, buckets, host));
             } catch (IOException e) {
-                Errno errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Errno.ENOENT;
+                Errno errno = e.getCause() instanceof AccessDeniedException
+                        ? Errno.EACCES
+                        : e.getCause() instanceof ObjectException ? Errno.EIO : Errno.ENOENT;
                 throw new FsException(errno, Reason.of(e), e);
             }
         }
@@ -63,8 +66,8 @@ public final class StoreOptions {
                         Errno.EINVAL,
                         other.id() == store.id()
                                 ? other.location() + " and " + store.location() + " are the same store"
-                                : "of several stores only one can have a file for each object: make " + store.location()
-                                        + " anew with 'scoutfs archive init --packed'");
+                                : "of several stores only one can be of version 1 or 2: make " + store.location()
+                                        + " anew with 'scoutfs archive init'");
             }
         }
     }

@@ -102,6 +102,16 @@ public enum Alert {
             "put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing"
                     + " or damaged",
             "The alert ends when the contents come back, or with the next start of the agent."),
+    ARCHIVE_COPIES_DAMAGED(
+            Severity.CRITICAL,
+            "copies in the archive are damaged",
+            "run 'scoutfs archive verify --all --repair' with all stores",
+            "'scoutfs archive status' names the files."),
+    RELEASES_REFUSED(
+            Severity.WARNING,
+            "files that are due are not released",
+            "remove the cause that the agent's log names",
+            "'scoutfs archive status' names the files."),
     SCRUB_FOUND(
             Severity.CRITICAL,
             "a scrub has found {problems} with {a volume}",

@@ -44,6 +44,8 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                     Alert.ARCHIVE_FILES_FAIL,
                     Alert.STAGING_FAILS,
                     Alert.ARCHIVE_LACKS_CONTENTS,
+                    Alert.ARCHIVE_COPIES_DAMAGED,
+                    Alert.RELEASES_REFUSED,
                     Alert.SCRUB_FOUND,
                     Alert.SCRUB_FAILS)
             .map(Alert::alertName)
@@ -209,6 +211,8 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case STAGING -> Alert.STAGING_FAILS.problem(where, reason);
             case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED.problem(where, reason);
             case LOST -> Alert.ARCHIVE_LACKS_CONTENTS.problem(where, reason);
+            case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED.problem(where, reason);
+            case RELEASING -> Alert.RELEASES_REFUSED.problem(where, reason);
         };
     }
 

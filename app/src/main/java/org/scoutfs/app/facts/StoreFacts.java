@@ -1,6 +1,9 @@
 package org.scoutfs.app.facts;
 
+import java.util.Collections;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.common.output.Amounts;
@@ -21,6 +24,10 @@ public record StoreFacts(
         @Nullable ArchiveProgress progress,
         @Nullable ArchiveBacklog backlog,
         boolean forbidden) implements Row {
+    /** With these the store may lack something although no file waits. */
+    private static final Set<ArchiveTrouble> INCOMPLETE =
+            Set.of(ArchiveTrouble.STORE, ArchiveTrouble.ARCHIVING, ArchiveTrouble.LOST, ArchiveTrouble.DAMAGED);
+
     public StoreFacts(String path, @Nullable ArchiveProgress progress, @Nullable ArchiveBacklog backlog) {
         this(path, progress, backlog, false);
     }
@@ -47,7 +54,12 @@ public record StoreFacts(
             return "what it lacks is not known";
         }
         if (backlog.files() == 0) {
-            return backlog.more() ? "many changed files are still to be looked at" : "everything is archived";
+            if (backlog.more()) {
+                return "many changed files are still to be looked at";
+            }
+            boolean sound =
+                    progress != null && Collections.disjoint(progress.troubles().keySet(), INCOMPLETE);
+            return sound ? "everything is archived" : "no changed file waits, but the archive is not known to be whole";
         }
         String since = Amounts.longDuration(nowSeconds - backlog.oldestSeconds());
         return backlog.atLeast() + Counted.of(backlog.files(), "file") + " (" + Amounts.bytes(backlog.bytes())

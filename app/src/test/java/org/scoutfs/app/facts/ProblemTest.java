@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
@@ -204,7 +204,7 @@ class ProblemTest {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME + "quorum_slots 3\nquorum_members 2\n");
         Path store = Files.createDirectory(run.resolve("store"));
         Path gone = Files.createDirectory(run.resolve("gone"));
-        ArchiveStore.create(store, 1, 0x0123456789abcdefL);
+        TestStores.createVersion1(store, 1, 0x0123456789abcdefL);
 
         List<MountFacts> mounts = look();
         List<StoreFacts> stores = new Stores(List.of(store.toString(), gone.toString()), 60_000, 0).look(mounts);

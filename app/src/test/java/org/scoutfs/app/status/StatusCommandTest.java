@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.common.BuildVersion;
 import org.scoutfs.common.mounts.ClusterActivity;
 import tools.jackson.core.JsonParser;
@@ -99,7 +99,7 @@ class StatusCommandTest {
     void jsonIsOneObject() throws Exception {
         new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/\"a\"\nb", "", "", MountFolder.SOUND);
         Path store = Files.createDirectory(run.resolve("store"));
-        ArchiveStore.create(store, 1, 0x0123456789abcdefL);
+        TestStores.createVersion1(store, 1, 0x0123456789abcdefL);
 
         String out = status("--json", "--store", store.toString()).out();
 

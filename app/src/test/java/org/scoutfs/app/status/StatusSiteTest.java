@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.testing.Needs;
 
@@ -113,9 +114,9 @@ class StatusSiteTest {
     @Test
     void namesNoFilesOfUsers() throws Exception {
         Path store = dir.resolve("store");
-        ArchiveStore.create(store, 1, 2);
+        TestStores.createVersion1(store, 1, 2);
         try (ArchiveStore opened = ArchiveStore.open(store, 1)) {
-            opened.saveStatus("agent", """
+            opened.statuses().save("agent", """
                 once true
                 store_problem /home/salaries: full
                 archiving_problem /home/salaries: no permission

@@ -2,8 +2,6 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -11,21 +9,21 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.HostClock;
+import org.scoutfs.host.Host;
 
 /**
- * {@code scoutfs archive run}: works on one mount until it is told to stop, and waits for the mount to come back when
- * its daemon has ended. {@link #run} by one thread, {@link #stop} by any.
+ * {@code scoutfs archive run}: works on one mount until it is stopped, and waits for the mount to come back when its
+ * daemon has ended. {@link #run} by one thread, {@link #stop} by any.
  */
 public final class Agent {
     private static final long RETURN_MS = 1000;
 
     private final List<ArchiveStore> stores;
     private final AgentOptions options;
-    private final HostClock clock;
+    private final Host host;
     private final AgentLog log;
     private final Opener opener;
-    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final StopSignal signal;
 
     /** Opens the volume of a path. */
     @FunctionalInterface
@@ -33,21 +31,19 @@ public final class Agent {
         Volume open(String path) throws FsException;
     }
 
-    public Agent(List<ArchiveStore> stores, AgentOptions options, HostClock clock, AgentLog log, Opener opener) {
+    /** @param host gives all threads, time and randomness: on a simulated one the agent repeats exactly */
+    public Agent(List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Opener opener) {
         this.stores = List.copyOf(stores);
         this.options = options;
-        this.clock = clock;
+        this.host = host;
         this.log = log;
         this.opener = opener;
+        this.signal = new StopSignal(host.clock());
     }
 
-    /** Ends what runs at the next part of a file. */
+    /** Ends what runs at the next part of a file. {@link #run} then adds a last state to the catalog. */
     public void stop() {
-        stopped.countDown();
-    }
-
-    private boolean isStopped() {
-        return stopped.getCount() == 0;
+        signal.stop();
     }
 
     /**
@@ -55,11 +51,11 @@ public final class Agent {
      *
      * @return whether all was done
      * @throws FsException if the volume cannot be opened at the beginning, or is that of another store
+     * @throws IOException if one of its threads has died, or with the option once if a store is down
      */
     public boolean run() throws FsException, IOException, InterruptedException {
-        Volume first = open();
-        boolean complete = session(first);
-        while (!isStopped() && !options.once() && !options.dryRun()) {
+        boolean complete = session(open());
+        while (!signal.isStopped() && !options.once() && !options.dryRun()) {
             log.problem(
                     "the mount at " + options.path() + " has ended; waiting until the volume is mounted there again");
             Volume again = waitForReturn();
@@ -85,19 +81,22 @@ public final class Agent {
     }
 
     private @Nullable Volume waitForReturn() throws InterruptedException {
-        while (!stopped.await(RETURN_MS, TimeUnit.MILLISECONDS)) {
+        while (true) {
+            signal.pause(RETURN_MS, signal::isStopped);
+            if (signal.isStopped()) {
+                return null;
+            }
             try {
                 return open();
             } catch (FsException e) {
                 // not there yet
             }
         }
-        return null;
     }
 
     private boolean session(Volume volume) throws IOException, InterruptedException {
         try (volume;
-                AgentSession session = new AgentSession(volume, stores, options, clock, log, stopped)) {
+                AgentSession session = new AgentSession(volume, stores, options, host, log, signal)) {
             return session.run();
         } catch (FsException e) {
             if (volume.isAlive() || options.once() || options.dryRun()) {

@@ -14,6 +14,7 @@ import org.scoutfs.archive.release.ReleasePolicy;
  * @param intervalMs between two looks at what has changed
  * @param pollMs between two looks at who waits
  * @param catalogMs between two states of the catalog; 0 for none
+ * @param settleSeconds how long a small file must be unchanged before it is copied again
  */
 public record AgentOptions(
         String path,
@@ -25,4 +26,5 @@ public record AgentOptions(
         int stages,
         long intervalMs,
         long pollMs,
-        long catalogMs) {}
+        long catalogMs,
+        long settleSeconds) {}

@@ -1,130 +1,124 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.copy.Archiver;
-import org.scoutfs.archive.release.AgedFiles;
-import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * An agent's work on one life of a mount. Threads: the caller of {@link #run} archives and releases in turn;
- * {@code archive-wait} looks who waits; {@code archive-catalog} keeps names and attributes; {@code archive-copy} and
- * {@code archive-stage} threads, fixed in number, move contents. All are platform threads, since system calls pin, and
- * none keeps the process alive: one may wait in the kernel for contents that never come.
+ * An agent's work on one life of a mount. The caller of {@link #run} archives; {@code archive-release} releases;
+ * {@code archive-wait} polls for programs that wait; {@code archive-catalog} keeps names and attributes;
+ * {@code archive-status} reports; {@code archive-copy} and {@code archive-stage} threads, fixed in number, move
+ * contents.
  */
-public final class AgentSession implements AutoCloseable {
-    private static final long LOOK_NANOS = 60_000_000_000L;
-    private static final long SUMMARY_NANOS = 60_000_000_000L;
-    private static final long END_SECONDS = 10;
-    /** How long a small file waits for others that share its pack. */
-    private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
-
+final class AgentSession implements AutoCloseable {
+    private static final long SUMMARY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long STATUS_MS = 10_000;
-    /** While somebody waits, looks are at least so many times closer. */
+    private static final long END_MS = 10_000;
+
+    /** How long a state of the catalog waits for the archiver. */
+    private static final long FLUSH_MS = 10_000;
+
+    /** After a stop: how long files are still copied, and how long the last state may take. systemd waits 90 s. */
+    private static final long LAST_COPIES_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long LAST_STATE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** All mounts commit every ten seconds. One that has died holds the index up until it is fenced. */
+    private static final long INDEX_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** While a program waits, polls are at least so many times closer. */
     private static final int BUSY = 10;
 
     private final Volume volume;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
-    private final CountDownLatch stopped;
-    /** Ends this session: the agent stops, or the mount is gone. */
-    private final CountDownLatch ended = new CountDownLatch(1);
-
-    /** Also if a store is only lent to this volume. */
-    private final boolean stageOnly;
-
-    private final ExecutorService copies;
-    private final ExecutorService stages;
+    private final SessionThreads threads;
+    private final Workers copies;
+    private final Workers stages;
     private final Stager stager;
-    /** By the ids of their stores: the agent that archives into the first one releases, too. */
-    private final List<StoreWork> works;
+    private final String locations;
 
-    private final List<CatalogWork> catalogs;
-    private final Releaser releaser;
-    private final AgedFiles aged;
+    /** Of the stores that this agent may archive into, by their ids: the agent with the first one releases, too. */
+    private final List<StoreWork> works = new ArrayList<>();
 
-    private final Thread catalogThread =
-            Thread.ofPlatform().daemon().name("archive-catalog").unstarted(this::keepCatalogs);
+    private final List<CatalogWork> catalogs = new ArrayList<>();
+    private final List<StoreReport> reports = new ArrayList<>();
+    private final ReleaseWork releases;
 
-    private long nextAgeLookNanos;
-    private long nextSpaceLookNanos;
-    private long nextSummaryNanos;
-    private String lastSummary;
+    /** How often the catalog has asked for a pass that completes the packs, and up to which such passes are done. */
+    private final AtomicLong flushesAsked = new AtomicLong();
 
-    public AgentSession(
+    private volatile long flushesDone;
+    private volatile BooleanSupplier copiesStop;
+
+    AgentSession(
             Volume volume,
             List<ArchiveStore> stores,
             AgentOptions options,
-            HostClock clock,
+            Host host,
             AgentLog log,
-            CountDownLatch stopped) {
+            StopSignal signal) {
         this.volume = volume;
         this.options = options;
-        this.stageOnly = options.stageOnly() || stores.stream().anyMatch(store -> store.fsid() != volume.fsid());
-        this.clock = clock;
+        this.clock = host.clock();
         this.log = log;
-        this.stopped = stopped;
-        this.copies = threads("archive-copy-", options.copies());
-        this.stages = threads("archive-stage-", options.stages());
-        Sources sources = new Sources(stores);
-        this.stager = new Stager(volume, sources, stages, clock, log, this::isEnding);
-        this.works = stores.stream()
+        this.threads = new SessionThreads(host, log, signal);
+        this.copiesStop = threads::isEnding;
+        this.copies = threads.workers("archive-copy", options.copies());
+        this.stages = threads.workers("archive-stage", options.stages());
+        this.locations = stores.stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
+        Staging staging = new Staging(volume, new Sources(volume, stores, false), clock, log, threads::isEnding);
+        this.stager = new Stager(staging, stages);
+        List<ArchiveStore> own = stores.stream()
+                .filter(store -> Ownership.isOwner(volume, store))
                 .sorted(Comparator.comparingLong(ArchiveStore::id))
-                .map(store -> new StoreWork(store, archiver(store, sources), clock, log))
                 .toList();
-        this.catalogs = works.stream()
-                .map(work -> new CatalogWork(volume, work, clock, log, this::isEnding))
-                .toList();
-        this.releaser = new Releaser(volume, stores, stager::isStaging, clock, log, this::isEnding, options.dryRun());
-        this.aged = new AgedFiles(releaser, clock, options.policy().afterSeconds(), AgedFiles.ROOM);
-        this.nextAgeLookNanos = clock.nanoTime();
-        this.nextSpaceLookNanos = clock.nanoTime();
-        this.nextSummaryNanos = clock.nanoTime();
-        this.lastSummary = log.summary();
+        for (ArchiveStore store : own) {
+            if (options.stageOnly()) {
+                reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
+            } else {
+                add(store, staging, host);
+            }
+        }
+        Releaser releaser =
+                new Releaser(volume, own, stager::isStaging, clock, log, threads::isEnding, options.dryRun());
+        this.releases = new ReleaseWork(volume, releaser, options.policy(), clock, log, threads::isEnding);
     }
 
-    private Archiver archiver(ArchiveStore store, Sources sources) {
-        return new Archiver(
-                volume,
-                store,
-                ino -> Stager.stageNow(volume, sources, clock, log, this::isEnding, ino),
-                copies,
-                clock,
-                log,
-                this::isEnding,
-                options.once() ? 0 : PACK_NANOS);
-    }
-
-    private static ExecutorService threads(String name, int count) {
-        return Executors.newFixedThreadPool(
-                count, Thread.ofPlatform().daemon().name(name, 0).factory());
-    }
-
-    private boolean isEnding() {
-        return stopped.getCount() == 0 || ended.getCount() == 0;
-    }
-
-    private String locations() {
-        return works.stream().map(work -> work.store().location()).collect(Collectors.joining(" and "));
+    private void add(ArchiveStore store, Staging staging, Host host) {
+        History history = new History(volume, store, host);
+        CopyOptions copying = new CopyOptions(options.settleSeconds(), options.once(), options.copies());
+        Archiver archiver = new Archiver(
+                volume, store, history, staging, copying, copies, clock, log, () -> copiesStop.getAsBoolean());
+        StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
+        CatalogWork catalog = new CatalogWork(volume, work, host, log);
+        works.add(work);
+        catalogs.add(catalog);
+        reports.add(new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log));
     }
 
     /**
@@ -132,239 +126,269 @@ public final class AgentSession implements AutoCloseable {
      *
      * @return whether all was done; only with the option once
      */
-    public boolean run() throws FsException, IOException, InterruptedException {
+    boolean run() throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
             for (StoreWork work : works) {
                 work.archiver().show();
             }
-            release(true);
+            if (!works.isEmpty()) {
+                releases.release(true);
+            }
             return true;
         }
-        works.forEach(StoreWork::keepPrivate);
+        reports.forEach(StoreReport::keepPrivate);
         if (options.once()) {
             return once();
         }
-        log.info("archiving %s at %s into %s".formatted(volume.ident(), options.path(), locations()));
-        Thread.ofPlatform().daemon().name("archive-wait").start(this::serveWaiting);
-        Thread.ofPlatform().daemon().name("archive-status").start(this::tellStatus);
-        if (options.catalogMs() > 0 && !stageOnly) {
-            catalogThread.start();
-        }
-        while (!isEnding()) {
-            try {
-                cycle();
-            } catch (FsException e) {
-                if (!volume.isAlive()) {
-                    throw e;
-                }
-                log.problem(Failures.line(e));
+        log.info((works.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
+                .formatted(volume.ident(), options.path(), locations));
+        threads.start("archive-wait", this::serveWaiting);
+        threads.start("archive-status", this::report);
+        if (!works.isEmpty()) {
+            threads.start("archive-release", this::release);
+            if (options.catalogMs() > 0) {
+                threads.start("archive-catalog", this::keepCatalogs);
             }
-            pause(options.intervalMs());
         }
-        saveStatus();
+        archive();
+        threads.requireAlive();
+        if (threads.isOrderly()) {
+            saveLastState();
+        }
+        reports.forEach(StoreReport::save);
         log.info("stopped: " + log.summary());
         return true;
     }
 
-    private void pause(long ms) throws InterruptedException {
-        long end = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
-        while (!isEnding() && clock.nanoTime() - end < 0) {
-            boolean _ = stopped.await(Math.min(ms, 100), TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void cycle() throws FsException, InterruptedException {
-        if (!stageOnly) {
+    private void archive() throws FsException, InterruptedException {
+        String lastSummary = log.summary();
+        long nextSummaryNanos = clock.nanoTime();
+        while (!threads.isEnding()) {
+            long asked = flushesAsked.get();
             for (StoreWork work : works) {
-                work.tryPass();
+                try {
+                    work.tryPass(asked != flushesDone);
+                } catch (FsException e) {
+                    if (!volume.isAlive()) {
+                        throw e;
+                    }
+                    log.problem(Failures.line(e));
+                    work.failed(new IOException("the volume fails: " + Failures.line(e), e));
+                }
             }
-            if (works.getFirst().isHeld()) {
-                tryRelease();
+            flushesDone = asked;
+            threads.wake();
+            if (clock.nanoTime() - nextSummaryNanos >= 0) {
+                nextSummaryNanos = clock.nanoTime() + SUMMARY_NANOS;
+                if (!log.summary().equals(lastSummary)) {
+                    lastSummary = log.summary();
+                    log.info(lastSummary);
+                }
             }
-        }
-        long now = clock.nanoTime();
-        if (now - nextSummaryNanos >= 0) {
-            nextSummaryNanos = now + SUMMARY_NANOS;
-            if (!log.summary().equals(lastSummary)) {
-                lastSummary = log.summary();
-                log.info(lastSummary);
-            }
-        }
-    }
-
-    private void tryRelease() throws FsException {
-        try {
-            release(false);
-        } catch (IOException e) {
-            log.problem("nothing is released, since a store does not answer: " + Reason.of(e));
-        }
-    }
-
-    private void release(boolean now) throws FsException, IOException {
-        ReleasePolicy policy = options.policy();
-        long before = log.get(AgentCount.FILES_RELEASED);
-        if (policy.byAge() && (now || clock.nanoTime() - nextAgeLookNanos >= 0)) {
-            nextAgeLookNanos = clock.nanoTime() + Math.min(LOOK_NANOS, TimeUnit.SECONDS.toNanos(policy.afterSeconds()));
-            learnUses();
-            boolean done = aged.release();
-            while (now && !done && !isEnding()) {
-                done = aged.release();
-            }
-            if (!done) {
-                nextAgeLookNanos = clock.nanoTime();
-            }
-        }
-        Volume.Space space = volume.space();
-        long excess = policy.excess(space);
-        if (excess > 0 && (now || clock.nanoTime() - nextSpaceLookNanos >= 0)) {
-            learnUses();
-            long freed = releaser.releaseInOrder(policy.keepSeconds(), excess);
-            if (freed < excess) {
-                // all files were looked at, and what is left may not go yet
-                nextSpaceLookNanos = clock.nanoTime() + LOOK_NANOS;
-            }
-            log.info("the data device was %d %% full, released %d of %d bytes down to %d %%"
-                    .formatted(space.usedPercent(), freed, excess, policy.lowPercent()));
-        }
-        if (log.get(AgentCount.FILES_RELEASED) != before) {
-            // what was freed can be used after a commit
-            volume.sync();
+            threads.pause(options.intervalMs(), () -> flushesAsked.get() != asked);
         }
     }
 
-    private void learnUses() throws IOException {
-        for (StoreWork work : works) {
-            work.store().learnUses();
+    private void release() throws InterruptedException {
+        // the first pass shows whether this agent is the one
+        threads.pause(Long.MAX_VALUE, works.getFirst()::isHeld);
+        while (!threads.isEnding()) {
+            try {
+                if (works.getFirst().isHeld()) {
+                    releases.release(false);
+                }
+            } catch (IOException e) {
+                log.problem("nothing is released, since a store does not answer: " + Reason.of(e));
+            } catch (FsException e) {
+                if (volume.isAlive()) {
+                    log.problem(Failures.line(e));
+                }
+            }
+            threads.pause(Math.max(options.intervalMs(), options.pollMs()));
+        }
+    }
+
+    private void keepCatalogs() throws InterruptedException {
+        threads.pause(options.catalogMs(), () -> works.stream().allMatch(StoreWork::isHeld));
+        while (!threads.isEnding()) {
+            for (CatalogWork catalog : catalogs) {
+                catalog.turn(this::awaitFlush, threads::isEnding);
+                if (!threads.isEnding()) {
+                    catalog.merge();
+                }
+            }
+            threads.pause(options.catalogMs());
+        }
+    }
+
+    private void awaitFlush() throws InterruptedException {
+        long asked = flushesAsked.incrementAndGet();
+        threads.wake();
+        threads.pause(FLUSH_MS, () -> flushesDone >= asked);
+    }
+
+    /** An orderly stop: the packs are completed, and the catalog gets what the volume has now. */
+    private void saveLastState() throws FsException, InterruptedException {
+        if (works.stream().noneMatch(StoreWork::isHeld)) {
+            return;
+        }
+        long start = clock.nanoTime();
+        BooleanSupplier late = () -> clock.nanoTime() - start >= LAST_STATE_NANOS;
+        volume.sync();
+        for (int i = 0; i < works.size(); i++) {
+            StoreWork work = works.get(i);
+            CatalogWork catalog = catalogs.get(i);
+            if (!work.isHeld()) {
+                continue;
+            }
+            long copiesStart = clock.nanoTime();
+            copiesStop = () -> clock.nanoTime() - copiesStart >= LAST_COPIES_NANOS;
+            try {
+                // a store that is down would hold the stop up for minutes
+                boolean current = !work.isFailing();
+                if (current) {
+                    work.archiver().pass(true);
+                    while (catalog.isTurning() && !late.getAsBoolean()) {
+                        clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
+                    }
+                    current = options.catalogMs() == 0
+                            || !catalog.isTurning()
+                                    && catalog.turn(() -> work.archiver().pass(true), late);
+                    work.history().confirmPosition(true);
+                }
+                if (!current) {
+                    log.problem("the catalog in " + work.store().location()
+                            + " may lack the last changes; the next agent adds them");
+                }
+            } catch (IOException e) {
+                log.problem("the store " + work.store().location() + " lacks the last changes: " + Reason.of(e));
+            }
         }
     }
 
     private boolean once() throws FsException, IOException, InterruptedException {
-        // what is in the open transaction of this mount is not in the index yet
-        volume.sync();
-        int left = stageOnly ? 0 : archiveOnce();
+        boolean archived = works.isEmpty() || archiveOnce();
         long putOff = log.get(AgentCount.STAGES_PUT_OFF);
-        while (!isEnding() && log.get(AgentCount.STAGES_PUT_OFF) == putOff) {
+        while (!threads.isEnding() && log.get(AgentCount.STAGES_PUT_OFF) == putOff) {
             if (stager.serve() == 0 && stager.isIdle()) {
                 break;
             }
-            pause(options.pollMs());
+            threads.pause(options.pollMs());
         }
-        saveStatus();
+        threads.requireAlive();
+        reports.forEach(StoreReport::save);
         log.info(log.summary());
-        return left == 0 && !isEnding() && log.get(AgentCount.STAGES_PUT_OFF) == putOff;
+        return archived && !threads.isEnding() && log.get(AgentCount.STAGES_PUT_OFF) == putOff;
     }
 
-    private int archiveOnce() throws FsException, IOException, InterruptedException {
-        int left = 0;
-        for (StoreWork work : works) {
+    /** A store that is down does not keep the others from their files. */
+    private boolean archiveOnce() throws FsException, IOException, InterruptedException {
+        boolean complete = true;
+        IOException down = null;
+        for (int i = 0; i < works.size(); i++) {
+            StoreWork work = works.get(i);
             try {
-                if (!work.become()) {
-                    throw new IOException("another agent archives into "
-                            + work.store().location() + "; stop it, or use --stage-only");
-                }
-                left += work.pass();
-                if (options.catalogMs() > 0) {
-                    catalogs.get(works.indexOf(work)).turn();
-                }
+                complete &= archiveOnce(work, catalogs.get(i));
             } catch (IOException e) {
-                log.troubles().storeFails(work.store().id(), Reason.of(e));
-                saveStatus();
-                throw e;
+                work.failed(e);
+                if (down != null) {
+                    log.problem(Reason.of(down));
+                }
+                down = e;
             }
         }
-        release(true);
-        return left;
+        if (down != null) {
+            reports.forEach(StoreReport::save);
+            throw down;
+        }
+        releases.release(true);
+        return complete;
     }
 
-    private void serveWaiting() {
+    private boolean archiveOnce(StoreWork work, CatalogWork catalog)
+            throws FsException, IOException, InterruptedException {
+        if (!work.become()) {
+            throw new IOException(
+                    "another agent archives into " + work.store().location() + "; stop it, or use --stage-only");
+        }
+        boolean complete = awaitIndex(work.history());
+        long[] left = {work.pass(true)};
+        if (options.catalogMs() > 0) {
+            complete &= catalog.turn(() -> left[0] = work.pass(true), threads::isEnding);
+            catalog.merge();
+        }
+        work.history().confirmPosition(true);
+        return complete && left[0] == 0;
+    }
+
+    /**
+     * The index ends before the oldest open transaction of any mount. Beginning the history has opened a transaction of
+     * this mount that is later than all that was committed before; a new token shows its seq.
+     *
+     * @return whether the index now lists all that was committed when the agent began
+     */
+    private boolean awaitIndex(History history) throws FsException, IOException, InterruptedException {
+        history.confirm();
+        long seq = volume.changeSeq(Volume.ROOT);
+        long start = clock.nanoTime();
+        while (Long.compareUnsigned(volume.stableSeq(), seq) < 0 && !threads.isEnding()) {
+            if (clock.nanoTime() - start >= INDEX_NANOS) {
+                log.problem("another mount has not committed for two minutes, so later changes cannot be found: see"
+                        + " 'scoutfs status'");
+                return false;
+            }
+            threads.pause(options.pollMs());
+        }
+        return true;
+    }
+
+    private void serveWaiting() throws InterruptedException {
         long pauseMs = options.pollMs();
         long turns = 0;
-        while (!isEnding()) {
+        while (!threads.isEnding()) {
             int places = 0;
             try {
                 places = stager.serve();
             } catch (FsException e) {
                 if (!volume.isAlive()) {
-                    ended.countDown();
+                    threads.end();
                     return;
                 }
                 log.problem("cannot ask who waits: " + Failures.line(e));
             }
-            // Who has got one file waits for the next one at once: so look again soon after each, and then less and
-            // less.
-            long most = Math.max(1, places > 0 ? options.pollMs() / BUSY : options.pollMs());
+            // A program that has got one file waits for the next one at once: so poll soon after each, then less often.
+            long max = Math.max(1, places > 0 ? options.pollMs() / BUSY : options.pollMs());
             long turnsNow = stager.turns();
-            pauseMs = turnsNow != turns ? 1 : Math.min(most, 2 * pauseMs);
+            pauseMs = turnsNow != turns ? 1 : Math.min(max, 2 * pauseMs);
             turns = turnsNow;
-            try {
-                pause(pauseMs);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+            threads.pause(pauseMs);
         }
     }
 
-    /**
-     * A pass may take hours, or fail again and again: status and metrics need the present state during that time as
-     * well.
-     */
-    private void tellStatus() {
-        try {
-            while (!isEnding()) {
-                saveStatus();
-                pause(STATUS_MS);
+    /** A pass may take hours, or fail again and again: status and metrics need the present state meanwhile, too. */
+    private void report() throws InterruptedException {
+        while (!threads.isEnding()) {
+            for (StoreReport report : reports) {
+                report.save();
+                // the store may have been mounted, or opened to others, since the start
+                report.keepPrivate();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void keepCatalogs() {
-        try {
-            while (!isEnding()) {
-                for (CatalogWork catalog : catalogs) {
-                    catalog.turn();
-                }
-                pause(options.catalogMs());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            catalogs.forEach(CatalogWork::close);
-        }
-    }
-
-    private void saveStatus() {
-        String who = "time %d\npid %d\nmount %s\n"
-                .formatted(clock.wallTime().seconds(), ProcessHandle.current().pid(), options.path());
-        String done = log.countLines() + log.troubles().lines();
-        for (int i = 0; i < works.size(); i++) {
-            works.get(i)
-                    .trySaveStatus(
-                            volume.ident(), who, options.once(), catalogs.get(i).status(), done);
-            // the store may have been mounted, or opened to others, since the start
-            works.get(i).keepPrivate();
+            threads.pause(STATUS_MS);
         }
     }
 
     @Override
     public void close() {
-        ended.countDown();
+        threads.end();
+        copiesStop = () -> true;
         copies.shutdown();
         stages.shutdown();
         try {
-            boolean _ = copies.awaitTermination(END_SECONDS, TimeUnit.SECONDS)
-                    && stages.awaitTermination(END_SECONDS, TimeUnit.SECONDS)
-                    && (!catalogThread.isAlive() || catalogThread.join(Duration.ofSeconds(END_SECONDS)));
+            threads.join(END_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (!catalogThread.isAlive()) {
-            catalogs.forEach(CatalogWork::close);
-        }
-        for (StoreWork work : works) {
-            work.close();
-        }
+        catalogs.forEach(CatalogWork::close);
+        works.forEach(StoreWork::close);
     }
 }

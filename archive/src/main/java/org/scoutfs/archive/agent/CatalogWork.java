@@ -1,100 +1,210 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.copy.BusyNames;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
  * Keeps the catalog in one store up to date while this agent is the one that archives into it: then the volume can be
- * made anew from the store. A thread of its own calls {@link #turn}.
+ * made anew from the store. Threads take turns; a merge runs beside them.
  */
-public final class CatalogWork implements AutoCloseable {
+final class CatalogWork implements AutoCloseable {
+    private static final long REBUILD_POLL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private final Volume volume;
-    private final StoreWork store;
+    private final StoreWork work;
+    private final ArchiveStore store;
     private final HostClock clock;
     private final AgentLog log;
-    private final BooleanSupplier stop;
+    private final Catalog catalog;
+    private final BusyNames busyNames;
+    private final ReentrantLock turning = new ReentrantLock();
     private @Nullable CommittedChanges changes;
-    private @Nullable CatalogKeeper keeper;
-    private volatile String status = "";
-    private String lastProblem = "";
+    private volatile @Nullable CatalogKeeper keeper;
 
-    public CatalogWork(Volume volume, StoreWork store, HostClock clock, AgentLog log, BooleanSupplier stop) {
-        this.volume = volume;
-        this.store = store;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+    /** The {@link StoreWork#term} that the keeper is of. */
+    private long term;
+
+    private BooleanSupplier stop = () -> false;
+    private UnsavedFiles unsaved;
+
+    /** Whether the next state has to be complete, and need no earlier segment. */
+    private volatile boolean rebuild;
+
+    private long nextRebuildPollNanos;
+    private volatile String status = "";
+    private volatile String lastProblem = "";
+
+    /** Has the archiver record what it can, soon. */
+    @FunctionalInterface
+    interface Flush {
+        void run() throws FsException, IOException, InterruptedException;
     }
 
-    /**
-     * Lines of a name and a value: when the latest state was, and what the catalog has cost since this agent was
-     * started. Any thread.
-     */
-    public String status() {
+    CatalogWork(Volume volume, StoreWork work, Host host, AgentLog log) {
+        this.volume = volume;
+        this.work = work;
+        this.store = work.store();
+        this.clock = host.clock();
+        this.log = log;
+        this.catalog = new Catalog(store.storage(), clock, host.random()::nextLong);
+        this.busyNames = work.archiver().busyNames(() -> stop.getAsBoolean());
+        this.unsaved = new UnsavedFiles(store, busyNames);
+        this.nextRebuildPollNanos = clock.nanoTime();
+    }
+
+    /** Lines of a name and a value: when the latest state was, and what the catalog has cost. Any thread. */
+    String status() {
         return status;
     }
 
     /**
-     * Adds a state with what has changed, if this agent archives into the store. Problems are told, and the next turn
-     * tries again.
+     * Adds a state with what has changed, if this agent archives into the store. Problems are reported, and the next
+     * turn tries again.
+     *
+     * @param until when true, the turn is given up
+     * @return whether the catalog is current
      */
-    void turn() throws InterruptedException {
-        if (!store.isHeld() || stop.getAsBoolean()) {
+    boolean turn(Flush flush, BooleanSupplier until) throws InterruptedException {
+        turning.lock();
+        try {
+            stop = until;
+            if (!work.isHeld() || term != work.term()) {
+                forget();
+            }
+            if (!work.isHeld()) {
+                return false;
+            }
+            boolean current = update(flush);
+            if (current) {
+                lastProblem = "";
+                log.troubles().over(ArchiveTrouble.STORE, ~store.id());
+            }
+            return current;
+        } catch (IOException | FsException e) {
             forget();
+            if (!until.getAsBoolean()) {
+                failed(e);
+            }
+            return false;
+        } finally {
+            turning.unlock();
+        }
+    }
+
+    /** Whether a turn is under way. Any thread. */
+    boolean isTurning() {
+        return turning.isLocked();
+    }
+
+    /** Merges segments if the latest state has gathered many. May take long; turns go on meanwhile. */
+    void merge() {
+        CatalogKeeper kept = keeper;
+        try {
+            if (kept != null && work.isHeld()) {
+                kept.merge();
+            }
+        } catch (IOException | FsException e) {
+            rebuild |= e instanceof DamagedObjectException;
+            failed(e);
+        }
+    }
+
+    private void failed(Exception e) {
+        String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
+        if (!volume.isAlive()) {
             return;
         }
-        try {
-            update();
-            lastProblem = "";
-        } catch (IOException e) {
-            forget();
-            problem(Reason.of(e));
-        } catch (FsException e) {
-            forget();
-            if (volume.isAlive()) {
-                problem(Failures.line(e));
-            }
-        }
-    }
-
-    private void problem(String why) {
+        log.troubles().storeFails(~store.id(), "its catalog of names is not up to date: " + why);
         if (!why.equals(lastProblem)) {
             lastProblem = why;
-            log.problem("the catalog of names in " + store.store().location() + " is not up to date, will try again: "
-                    + why);
+            log.problem("the catalog of names in " + store.location() + " is not up to date, will try again: " + why);
         }
     }
 
-    /** @throws IOException if the store does not answer */
-    public void update() throws FsException, IOException, InterruptedException {
-        CatalogKeeper kept = keeper;
+    private boolean update(Flush flush) throws FsException, IOException, InterruptedException {
+        if (clock.nanoTime() - nextRebuildPollNanos >= 0) {
+            rebuild |= catalog.isRebuildRequested();
+            nextRebuildPollNanos = clock.nanoTime() + REBUILD_POLL_NANOS;
+        }
+        boolean complete = rebuild;
+        CatalogKeeper kept = keeper == null ? open() : keeper;
         if (kept == null) {
-            CommittedChanges opened = volume.changes();
-            if (opened == null) {
-                return;
-            }
-            changes = opened;
-            kept = new CatalogKeeper(new Catalog(store.store().storage(), clock), opened, clock);
-            keeper = kept;
+            return true;
         }
-        CatalogState state = kept.update();
-        if (state != null) {
+        if (complete) {
+            kept.startAt(Integer.MAX_VALUE);
+        }
+        unsaved = new UnsavedFiles(store, busyNames);
+        CatalogKeeper.Read read = kept.read();
+        if (!unsaved.changed().isEmpty()) {
+            // so that the state has the contents of as many of its files as can be had at once
+            work.archiver().hint(unsaved.changed());
+            flush.run();
+            read = kept.read();
+        }
+        if (read == CatalogKeeper.Read.CHANGED) {
+            unsaved.saveBusyNames(kept);
+            work.history().confirm();
+            CatalogState state = kept.publish();
             CatalogKeeper.Costs costs = kept.costs();
-            status = "catalog_time %d\ncatalog_records %d\ncatalog_bytes %d\ncatalog_ms %d\n"
-                    .formatted(state.unixSeconds(), costs.records(), costs.bytes(), costs.nanos() / 1_000_000);
-            kept.merge();
+            status = String.format(
+                    Locale.ROOT,
+                    "catalog_time %d\ncatalog_records %d\ncatalog_bytes %d\ncatalog_ms %d\n",
+                    state.unixSeconds(),
+                    costs.records(),
+                    costs.bytes(),
+                    costs.nanos() / 1_000_000);
+            if (complete) {
+                rebuild = false;
+                catalog.rebuilt();
+                store.damage().remove(DamageNotes.CATALOG);
+                log.info("wrote a complete new state of the catalog in " + store.location());
+            }
         }
+        return read != CatalogKeeper.Read.INCOMPLETE;
+    }
+
+    private @Nullable CatalogKeeper open() throws FsException, IOException, InterruptedException {
+        term = work.term();
+        CommittedChanges opened = volume.changes();
+        if (opened == null) {
+            return null;
+        }
+        changes = opened;
+        CatalogKeeper kept = new CatalogKeeper(
+                catalog,
+                (afterSeq, visitor) -> opened.read(afterSeq, record -> {
+                    if (stop.getAsBoolean()) {
+                        throw new InterruptedIOException("the agent is ending");
+                    }
+                    unsaved.add(record);
+                    visitor.record(record);
+                }),
+                clock);
+        keeper = kept;
+        kept.startAt(work.history().firstState());
+        return kept;
     }
 
     private void forget() {
@@ -111,8 +221,15 @@ public final class CatalogWork implements AutoCloseable {
         }
     }
 
+    /** Not while a turn hangs: its thread ends with the process. */
     @Override
     public void close() {
-        forget();
+        if (turning.tryLock()) {
+            try {
+                forget();
+            } finally {
+                turning.unlock();
+            }
+        }
     }
 }

@@ -1,41 +1,53 @@
 package org.scoutfs.archive.agent;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.store.StoreGivenAwayException;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.ByteSizes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * What a session does with one of its stores: one agent of all archives into it. The thread of the session, but for
+ * What a session does with a store of its volume: one agent of all archives into it. The thread of the session, but for
  * what says otherwise.
  */
-public final class StoreWork implements AutoCloseable {
-    private static final long RETRY_NANOS = 10_000_000_000L;
+final class StoreWork implements AutoCloseable {
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Requests to buckets are billed: an idle agent makes fewer than 5,000 a day, most of them for the lock. */
+    private static final long BUCKET_STANDBY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long REVIEW_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long CLEAN_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private final Volume volume;
     private final ArchiveStore store;
+    private final History history;
     private final Archiver archiver;
     private final HostClock clock;
     private final AgentLog log;
     private volatile ObjectStorage.@Nullable Held lock;
+    private final AtomicLong term = new AtomicLong();
+    private volatile boolean failing;
     private long notBeforeNanos;
+    private long nextReviewNanos;
+    private long nextCleanNanos;
 
-    /** What the log last said of other users' access. */
-    @GuardedBy("this")
-    private String exposure = "";
-
-    public StoreWork(ArchiveStore store, Archiver archiver, HostClock clock, AgentLog log) {
+    StoreWork(Volume volume, ArchiveStore store, History history, Archiver archiver, HostClock clock, AgentLog log) {
+        this.volume = volume;
         this.store = store;
+        this.history = history;
         this.archiver = archiver;
         this.clock = clock;
         this.log = log;
@@ -46,136 +58,151 @@ public final class StoreWork implements AutoCloseable {
         return store;
     }
 
+    History history() {
+        return history;
+    }
+
     Archiver archiver() {
         return archiver;
     }
 
     /** Whether this agent is the one that archives into the store. Any thread. */
-    public boolean isHeld() {
+    boolean isHeld() {
         ObjectStorage.Held held = lock;
-        return held != null && held.isHeld();
+        return held != null && held.isHeld() && history.isBegun();
+    }
+
+    /** Grows each time that this agent becomes the one: another one may have archived in between. Any thread. */
+    long term() {
+        return term.get();
+    }
+
+    /** Whether the last use of the store has failed. Any thread. */
+    boolean isFailing() {
+        return failing;
     }
 
     /** One agent of a store archives. When it ends, another takes over. */
-    boolean become() throws IOException {
+    boolean become() throws FsException, IOException {
         ObjectStorage.Held held = lock;
         if (held != null && !held.isHeld()) {
             log.problem("lost touch with " + store.location() + " for so long that another agent may archive into it");
-            archiver.close();
-            held.close();
-            lock = null;
+            giveUpLock();
         }
         if (lock == null) {
-            lock = store.tryLock();
-            if (lock != null) {
-                log.info("this agent archives and releases");
+            // the agent of a former volume must not keep that of the present one from the lock
+            if (failing) {
+                store.checkOwner();
             }
+            lock = store.tryLock();
+            if (lock == null) {
+                return false;
+            }
+            log.info("this agent archives and releases");
         }
-        return lock != null;
+        if (!history.isBegun()) {
+            begin();
+        }
+        return true;
+    }
+
+    private void begin() throws FsException, IOException {
+        archiver.close();
+        term.incrementAndGet();
+        String broken;
+        try {
+            broken = history.begin();
+        } catch (IOException | FsException e) {
+            giveUpLock();
+            throw e;
+        }
+        if (broken != null) {
+            log.info(broken + ": a new history begins in " + store.location()
+                    + ". All files are checked; the earlier states of the catalog stay");
+        }
+        nextReviewNanos = clock.nanoTime();
+        nextCleanNanos = clock.nanoTime();
+    }
+
+    private void giveUpLock() throws IOException {
+        try (ObjectStorage.Held _ = lock) {
+            lock = null;
+            history.end();
+            archiver.close();
+        }
     }
 
     /**
      * Archives what has changed, if this agent is the one.
      *
-     * @return how many files are left to try again
+     * @param flush as for {@link Archiver#pass}
+     * @return how many files have failed and are left to try again
      */
-    public int pass() throws FsException, IOException, InterruptedException {
+    long pass(boolean flush) throws FsException, IOException, InterruptedException {
         if (!become()) {
+            notBeforeNanos = clock.nanoTime() + (store.storage().directory() == null ? BUCKET_STANDBY_NANOS : 0);
             return 0;
         }
-        // Before each pass, since those of other hosts are known to be dead only after some time.
-        long freed = store.removeLeftovers();
+        boolean review = clock.nanoTime() - nextReviewNanos >= 0;
+        if (failing || review || store.storage().directory() != null) {
+            checkOwner();
+        }
+        if (review) {
+            nextReviewNanos = clock.nanoTime() + REVIEW_NANOS;
+            DamagedCopies.removeObsolete(volume, store);
+        }
+        if (clock.nanoTime() - nextCleanNanos >= 0) {
+            nextCleanNanos = clock.nanoTime() + CLEAN_NANOS;
+            clean();
+        }
+        return archiver.pass(flush);
+    }
+
+    private void checkOwner() throws IOException {
+        try {
+            store.checkOwner();
+        } catch (StoreGivenAwayException e) {
+            giveUpLock();
+            throw e;
+        }
+    }
+
+    /** Again and again, since the agents of other hosts are known to be dead only after some time. */
+    private void clean() throws IOException {
+        long freed = store.storage().removeLeftovers();
         if (freed > 0) {
             log.info("removed " + ByteSizes.humanSpaced(freed) + " that an agent that was killed had begun to write");
         }
-        return archiver.pass();
+        store.statuses().removeFormer(volume.ident());
     }
 
-    /** As {@link #pass}; a store that fails is told of, and left alone for a while. */
-    void tryPass() throws FsException, InterruptedException {
+    /** As {@link #pass}; a store that fails is reported, and left alone for a while. */
+    void tryPass(boolean flush) throws FsException, InterruptedException {
         if (clock.nanoTime() - notBeforeNanos < 0) {
             return;
         }
         try {
-            pass();
+            pass(flush);
+            failing = false;
             log.troubles().over(ArchiveTrouble.STORE, store.id());
         } catch (IOException e) {
+            notBeforeNanos = clock.nanoTime() + RETRY_NANOS;
+            log.problem("the store " + store.location() + " cannot be used, will try again: " + Reason.of(e));
             failed(e);
         }
     }
 
-    private void failed(IOException e) {
-        notBeforeNanos = clock.nanoTime() + RETRY_NANOS;
-        log.problem("the store " + store.location() + " cannot be used, will try again: " + Reason.of(e));
-        log.troubles().storeFails(store.id(), Reason.of(e));
-    }
-
-    /**
-     * Writes down what the agent says of itself. Any thread.
-     *
-     * @param agent its name
-     * @param who lines that come first
-     * @param catalog lines about its catalog
-     * @param done lines that follow those about this store
-     */
-    public void trySaveStatus(String agent, String who, boolean once, String catalog, String done) {
-        try {
-            StorePosition position = store.position();
-            String here = "archives %s\nonce %s\nposition %s\nto_try_again %d\n"
-                    .formatted(
-                            isHeld(),
-                            once,
-                            Long.toUnsignedString(position.seq()),
-                            position.again().size());
-            store.saveStatus(agent, who + here + cold() + catalog + done);
-        } catch (IOException e) {
-            // the store cannot be written, which the archiving thread tells the log
-            log.troubles().storeFails(store.id(), Reason.of(e));
-        }
-    }
-
-    /** Keeps other users out of the store, or logs why that fails, once for each reason. Any thread. */
-    synchronized void keepPrivate() {
-        String failure = "chmod does not help";
-        try {
-            if (!store.exposure().isEmpty()) {
-                try {
-                    store.makePrivate();
-                } catch (IOException e) {
-                    store.checkPresent();
-                    failure = Reason.of(e);
-                }
-            }
-            String now = store.exposure();
-            if (!now.isEmpty() && !now.equals(exposure)) {
-                log.problem("cannot make the store private (" + failure + "), so " + ArchiveTrouble.exposed(now));
-            }
-            exposure = now;
-        } catch (IOException e) {
-            // the store does not answer, which its next use reports
-        }
-    }
-
-    /** Objects that come back from cold storage; nothing if there are none. */
-    private String cold() {
-        long count = 0;
-        long since = Long.MAX_VALUE;
-        long about = 0;
-        for (ColdObjectException object : store.storage().awaited()) {
-            count++;
-            since = Math.min(since, object.sinceSeconds());
-            about = Math.max(about, object.aboutSeconds());
-        }
-        return count == 0
-                ? ""
-                : String.format(Locale.ROOT, "cold_objects %d\ncold_since %d\ncold_until %d\n", count, since, about);
+    /** The next pass finds out whether it works again. Any thread. */
+    void failed(IOException why) {
+        failing = true;
+        log.troubles().storeFails(store.id(), Reason.of(why));
     }
 
     /** Another agent may take over at once, also if the store does not answer now. */
     @Override
     public void close() {
-        try (ObjectStorage.Held _ = lock) {
-            archiver.close();
+        try {
+            giveUpLock();
         } catch (IOException e) {
             log.problem("what was not finished stays in " + store.location() + " for a while: " + Reason.of(e));
         }

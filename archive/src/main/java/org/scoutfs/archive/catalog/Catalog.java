@@ -3,10 +3,15 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -18,6 +23,9 @@ import org.scoutfs.host.HostClock;
 public final class Catalog {
     static final String FOLDER = "catalog/";
 
+    private static final String REBUILD = FOLDER + "rebuild";
+
+    private final ObjectStorage storage;
     private final HostClock clock;
     private final StoredSegments segments;
     private final StoredStates states;
@@ -34,7 +42,8 @@ public final class Catalog {
     }
 
     /** @param ids random ones */
-    Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
+    public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
+        this.storage = storage;
         this.clock = clock;
         this.segments = new StoredSegments(storage, ids);
         this.states = new StoredStates(storage);
@@ -48,15 +57,33 @@ public final class Catalog {
 
     /** Null if there is none yet. */
     public @Nullable CatalogState latest() throws IOException {
-        return at(Long.MAX_VALUE);
+        List<CatalogState> all = states.list();
+        return all.isEmpty() ? null : all.getLast();
     }
 
-    /** The last state that is not younger; null if there is none. */
+    /**
+     * The state whose time is the last one up to a moment; null if there is none. A state with a wrong time is found at
+     * that time, and hides no other one.
+     */
     public @Nullable CatalogState at(long unixSeconds) throws IOException {
         return states.list().stream()
                 .filter(state -> state.unixSeconds() <= unixSeconds)
-                .reduce((older, newer) -> newer)
+                .max(Comparator.comparingLong(CatalogState::unixSeconds).thenComparing(Comparator.naturalOrder()))
                 .orElse(null);
+    }
+
+    /** Asks the agent that keeps the catalog for a complete state that needs no segment of the states before. */
+    public void requestRebuild() throws IOException {
+        storage.put(REBUILD, new byte[0]);
+    }
+
+    public boolean isRebuildRequested() throws IOException {
+        return storage.info(REBUILD) != null;
+    }
+
+    /** The state that was asked for is there. */
+    public void rebuilt() throws IOException {
+        storage.delete(List.of(REBUILD));
     }
 
     /**
@@ -147,6 +174,48 @@ public final class Catalog {
      */
     public Pruned prune(long keepSeconds, boolean dryRun) throws IOException {
         return new CatalogPruner(segments, states, clock.wallTime().seconds(), dryRun).prune(keepSeconds);
+    }
+
+    /**
+     * Reads all states and segments, and compares their checksums.
+     *
+     * @param problems gets a sentence for each damaged one
+     * @return the states that cannot be read whole
+     */
+    public List<CatalogState> verify(Consumer<String> problems) throws FsException, IOException {
+        Map<Segment, Boolean> sound = new HashMap<>();
+        List<CatalogState> damaged = new ArrayList<>();
+        for (CatalogState state : states.list()) {
+            List<String> found = new ArrayList<>();
+            boolean whole = true;
+            try {
+                for (Segment segment : states.segments(state)) {
+                    if (!sound.containsKey(segment)) {
+                        sound.put(segment, verify(segment, found));
+                    }
+                    whole &= sound.get(segment);
+                }
+            } catch (ObjectException e) {
+                found.add(String.valueOf(e.getMessage()));
+                whole = false;
+            }
+            // else it was pruned meanwhile
+            if (!whole && storage.info(state.name()) != null) {
+                found.forEach(problems);
+                damaged.add(state);
+            }
+        }
+        return damaged;
+    }
+
+    private boolean verify(Segment segment, List<String> problems) throws FsException, IOException {
+        try {
+            segments.all(List.of(segment)).forEach(_ -> {});
+            return true;
+        } catch (ObjectException e) {
+            problems.add(String.valueOf(e.getMessage()));
+            return false;
+        }
     }
 
     /** Bytes of segments that were written through this object, also by merges. */

@@ -1,13 +1,20 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.Timespec;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
 
 /**
  * Keeps the catalog up to date with a volume. One thread calls {@link #update} every so often, and the same or another
@@ -15,7 +22,11 @@ import org.scoutfs.host.HostClock;
  * has the lock of the store.
  */
 public final class CatalogKeeper implements AutoCloseable {
+    /** How the attributes begin that agents keep on the root directory. They are left out of the catalog. */
+    public static final String ROOT_MARKS = "scoutfs.hide.archive_";
+
     private static final int READS = 10;
+    private static final long ROOT = 1;
 
     private final Catalog catalog;
     private final VolumeChanges changes;
@@ -28,6 +39,12 @@ public final class CatalogKeeper implements AutoCloseable {
     private volatile Costs costs = new Costs(0, 0, 0, 0, 0);
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
+
+    /** The root directory of the latest state, without what setting a mark changes. */
+    private byte[] rootEssence = new byte[0];
+
+    private int firstState;
+    private long readSeconds;
     private boolean changed;
     private long seq;
     private long states;
@@ -56,6 +73,12 @@ public final class CatalogKeeper implements AutoCloseable {
         return costs;
     }
 
+    /** States with a lower number are no base for the next one: it is complete if there is no other. */
+    public void startAt(int number) throws IOException {
+        close();
+        firstState = number;
+    }
+
     /**
      * Publishes what has changed since the latest state. After a failure, the next call goes on with what was read.
      *
@@ -63,11 +86,25 @@ public final class CatalogKeeper implements AutoCloseable {
      *     the next call goes on
      */
     public @Nullable CatalogState update() throws FsException, IOException {
+        return read() == Read.CHANGED ? publish() : null;
+    }
+
+    /** What a read has found. */
+    public enum Read {
+        UNCHANGED,
+        /** There is a state to publish. */
+        CHANGED,
+        /** The volume changes so fast that it could not be read as of one moment. */
+        INCOMPLETE
+    }
+
+    /** The first half of {@link #update}; may be repeated. */
+    public Read read() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
             CatalogUpdate update = open == null ? begin() : open;
             for (int i = 0; i < READS; i++) {
-                long now = clock.wallTime().seconds();
+                readSeconds = clock.wallTime().seconds();
                 CatalogUpdate to = update;
                 CommittedCatalog.Progress progress = changes.read(seq, record -> take(to, record));
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
@@ -76,20 +113,39 @@ public final class CatalogKeeper implements AutoCloseable {
                 }
                 seq = progress.seq();
                 if (progress.complete()) {
-                    return changed ? publish(update, now) : null;
+                    return changed ? Read.CHANGED : Read.UNCHANGED;
                 }
             }
-            return null;
+            return Read.INCOMPLETE;
         } finally {
-            nanos += clock.nanoTime() - start;
-            costs = new Costs(states, records, same, catalog.writtenBytes(), nanos);
+            count(start);
         }
     }
 
-    private CatalogUpdate begin() throws IOException {
+    /** Puts a record in the place of one that {@link #read} has found. */
+    public void replace(CatalogRecord record) throws IOException {
+        Objects.requireNonNull(open).add(record);
+    }
+
+    /** The second half of {@link #update}. */
+    public CatalogState publish() throws FsException, IOException {
+        long start = clock.nanoTime();
+        try {
+            return publish(Objects.requireNonNull(open), readSeconds);
+        } finally {
+            count(start);
+        }
+    }
+
+    private void count(long startNanos) {
+        nanos += clock.nanoTime() - startNanos;
+        costs = new Costs(states, records, same, catalog.writtenBytes(), nanos);
+    }
+
+    private CatalogUpdate begin() throws FsException, IOException {
         CatalogState base = latest;
         if (base == null) {
-            base = catalog.latest();
+            base = soundBase();
             digests.clear();
             changed = base == null;
             seq = base == null ? 0 : base.seq();
@@ -99,6 +155,37 @@ public final class CatalogKeeper implements AutoCloseable {
         }
         open = catalog.update(base);
         return open;
+    }
+
+    /** The latest state, unless it is of an earlier history or cannot be read. */
+    private @Nullable CatalogState soundBase() throws FsException, IOException {
+        CatalogState base = catalog.latest();
+        if (base == null || base.number() < firstState) {
+            return null;
+        }
+        try {
+            CatalogInode before = catalog.lookup(base).inode(ROOT);
+            rootEssence = before == null ? new byte[0] : essence(before);
+            return base;
+        } catch (DamagedObjectException e) {
+            return null;
+        }
+    }
+
+    private static CatalogInode withoutMarks(CatalogInode inode) {
+        List<CatalogInode.Xattr> xattrs = inode.xattrs().stream()
+                .filter(xattr -> !NameText.decode(xattr.name()).startsWith(ROOT_MARKS))
+                .toList();
+        return inode.withXattrs(xattrs);
+    }
+
+    private static byte[] essence(CatalogInode inode) {
+        InodeItem item = inode.item().copy();
+        item.setCtime(Timespec.ZERO);
+        item.setMetaSeq(0);
+        item.setVersion(0);
+        item.setNextXattrId(0);
+        return new CatalogInode(item, inode.xattrs(), inode.target(), inode.runs()).encode();
     }
 
     /**
@@ -114,17 +201,24 @@ public final class CatalogKeeper implements AutoCloseable {
         return open;
     }
 
-    private void take(CatalogUpdate update, CatalogRecord record) throws IOException {
+    private void take(CatalogUpdate update, CatalogRecord record) throws FsException, IOException {
         if (record.kind() == Kind.VOLUME && record.part() == 0) {
             // each commit makes another one: that alone is no reason for a new state
             superBlock = record;
+        } else if (record.kind() == Kind.INODE && record.ino() == ROOT) {
+            // each state is preceded by a new mark: that alone is no reason for the next one
+            CatalogInode inode = withoutMarks(CatalogInode.decode(record.value()));
+            update.add(new CatalogRecord(ROOT, Kind.INODE, 0, inode.encode()));
+            records++;
+            changed |= !Arrays.equals(rootEssence, essence(inode));
+            rootEssence = essence(inode);
         } else if (record.kind() != Kind.INODE && record.value().length > 0 && digests.isSame(record)) {
             same++;
         } else {
             // a run without entries may have been dropped by a merge, and be needed again
             update.add(record);
             records++;
-            changed = true;
+            changed |= record.ino() != ROOT;
         }
     }
 

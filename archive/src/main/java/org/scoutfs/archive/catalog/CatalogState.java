@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A moment of which the catalog has all names and inodes. All of it is in the name of its object, so a list of names is
  * a list of states.
  *
- * @param unixSeconds when it was; not before the state that it was made from, even if a clock says so
- * @param number one more than that of the state that it was made from: tells states of one second apart
+ * @param unixSeconds when it was, by a clock that may have been wrong
+ * @param number one more than that of the state before: the order of states
  * @param seq up to which changes of the volume are in it; unsigned
  * @param id tells states apart that two agents published at once
  */
@@ -33,7 +33,6 @@ public record CatalogState(long unixSeconds, int number, long seq, long id) impl
                 : null;
     }
 
-    /** Names are in the order of states. */
     String name() {
         HexFormat hex = HexFormat.of();
         return FOLDER
@@ -47,6 +46,6 @@ public record CatalogState(long unixSeconds, int number, long seq, long id) impl
 
     @Override
     public int compareTo(CatalogState other) {
-        return name().compareTo(other.name());
+        return number != other.number ? Integer.compare(number, other.number) : name().compareTo(other.name());
     }
 }

@@ -36,7 +36,7 @@ public final class CatalogUpdate implements AutoCloseable {
      * again.
      *
      * @param seq up to which changes of the volume are in it
-     * @param unixSeconds of which moment it is; if the state before is younger, it gets the time of that
+     * @param unixSeconds of which moment it is
      */
     public CatalogState publish(long seq, long unixSeconds) throws FsException, IOException {
         return publish(base, seq, unixSeconds);

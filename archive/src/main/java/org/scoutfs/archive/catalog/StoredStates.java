@@ -28,6 +28,7 @@ final class StoredStates {
             }
             return true;
         });
+        states.sort(null);
         return states;
     }
 
@@ -71,7 +72,7 @@ final class StoredStates {
             throws IOException {
         CatalogState before = base == null ? latest() : base;
         CatalogState state = new CatalogState(
-                Math.max(unixSeconds, before == null ? 0 : before.unixSeconds()),
+                Math.max(0, unixSeconds),
                 before == null ? 0 : before.number() + 1,
                 seq,
                 newestFirst.isEmpty() ? 0 : newestFirst.getFirst().id());

@@ -1,24 +1,25 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.copy.FileArchiver.Outcome;
-import org.scoutfs.archive.copy.FileArchiver.Result;
+import org.scoutfs.archive.copy.Result.Outcome;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -30,85 +31,129 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * threads of an executor.
  *
  * <p>The saved position is behind a file only when the file's record is durable, or the file is gone, is empty, has
- * changed again (and so comes again at a later place), or is in the list to try again. So an end at any moment loses
- * nothing and repeats at most one batch, or one pack of small files.
+ * changed again (and so comes again at a later place), or is listed in the position. So an end at any moment loses
+ * nothing and repeats at most a minute of checks, and one pack of small files.
  */
 public final class Archiver implements AutoCloseable {
-    private static final int BATCH = 1024;
-    /** Files that are being read ahead of the one that is next: at most so many small ones are in memory. */
-    private static final int AHEAD = 64;
-    /** Small files that are read with one call. */
-    private static final int READ_TOGETHER = 16;
-    /** Files that get their records with one call. */
-    private static final int RECORDED_TOGETHER = 1024;
-    /** More than these, and the position waits for them. */
-    private static final int AGAIN_MAX = 10_000;
-    /** Between two attempts at those. */
-    private static final long AGAIN_NANOS = 60_000_000_000L;
+    /** How long a small file waits for others that share its pack. */
+    private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Until a file that has changed under its copy is checked again. */
+    private static final long CHANGED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Volume volume;
     private final ArchiveStore store;
-    private final FileArchiver files;
-    private final SmallFiles smallFiles;
-    private final Packer packer;
-    private final ExecutorService threads;
+    private final History history;
+    private final CopyOptions options;
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
-    private long nextAgainNanos;
-    /** Where the files of a pack that is not complete end; else null, and the saved position counts. */
-    private @Nullable StorePosition ahead;
+    private final Settling settling;
+    private final FileArchiver files;
+    private final FileBatch batches;
+    private final LargeCopies large;
+    private final Packer packer;
+    private final PendingFiles pending;
 
-    /** @param packNanos how long a small file may wait for others that share its pack */
+    /** Files that the catalog has seen without a copy. */
+    private final Queue<Long> hints = new ConcurrentLinkedQueue<>();
+
+    /** Null: go on from the saved position. */
+    private @Nullable Cursor cursor;
+
+    /** How far this is, which is ahead of the saved position while a pack is not complete. */
+    private static final class Cursor {
+        final ChangeIndex index;
+        final SkippedFiles skipped;
+
+        /** The last entry of the last complete batch. */
+        SeqEntry done;
+
+        /** That of the batch that has begun. */
+        long begunSeq;
+
+        Cursor(Volume volume, HostClock clock, StorePosition from) {
+            index = new ChangeIndex(volume, ChangeIndex.after(from.seq(), from.ino()));
+            skipped = new SkippedFiles(volume, clock, from.skipped());
+            done = new SeqEntry(from.seq(), from.ino());
+            begunSeq = from.seq();
+        }
+    }
+
     public Archiver(
             Volume volume,
             ArchiveStore store,
-            FileArchiver.Stage stage,
+            History history,
+            Staging staging,
+            CopyOptions options,
             ExecutorService threads,
             HostClock clock,
             AgentLog log,
-            BooleanSupplier stop,
-            long packNanos) {
+            BooleanSupplier stop) {
         this.volume = volume;
         this.store = store;
-        this.files = new FileArchiver(volume, store, stage, clock, log, stop);
-        this.smallFiles = new SmallFiles(volume, store, files, threads, clock);
-        this.packer = new Packer(store, clock, packNanos);
-        this.threads = threads;
+        this.history = history;
+        this.options = options;
         this.clock = clock;
         this.log = log;
         this.stop = stop;
-        this.nextAgainNanos = clock.nanoTime();
+        this.settling = new Settling(options, clock);
+        this.files = new FileArchiver(volume, store, staging, settling, clock, log, stop);
+        this.batches = new FileBatch(volume, store, files, settling, threads, clock);
+        this.large = new LargeCopies(files, threads, options.copies());
+        this.packer = new Packer(store, clock, PACK_NANOS);
+        this.pending = new PendingFiles(clock);
     }
 
     /**
-     * Archives everything that has changed since the saved position, and what could not be archived before.
+     * Has files checked with the next pass. The index does not show a file while it has a change in an open
+     * transaction, so never one that is written all the time. Any thread.
+     */
+    public void hint(Collection<Long> inos) {
+        if (hints.isEmpty()) {
+            hints.addAll(inos);
+        }
+    }
+
+    /** For the catalog of the same store. */
+    public BusyNames busyNames(BooleanSupplier stopCopies) {
+        return new BusyNames(volume, store, settling, options.once(), clock, stopCopies);
+    }
+
+    /**
+     * Archives what has changed and has settled, and what is due to be tried again.
      *
-     * @return how many files are left to try again
+     * @param flush whether small files get their records now, although their pack has room and time left
+     * @return how many files have failed and are left to try again
      * @throws FsException if the volume does not answer
      * @throws IOException if the store does not
      */
-    public int pass() throws FsException, IOException, InterruptedException {
+    public long pass(boolean flush) throws FsException, IOException, InterruptedException {
         boolean done = false;
         try {
-            StorePosition position = tryAgain(ahead == null ? store.position() : ahead);
-            while (!stop.getAsBoolean() && position.again().size() < AGAIN_MAX) {
-                List<SeqEntry> batch = volume.changed(after(position), BATCH);
-                if (batch.isEmpty()) {
-                    break;
+            Cursor at = cursor == null ? resume() : cursor;
+            boolean more;
+            do {
+                large.collect(false, this::takeLarge);
+                archive(due());
+                more = rescan(at) | nextBatch(at);
+                if (packer.isDue()) {
+                    recordPack();
                 }
-                SortedSet<Long> again = new TreeSet<>(position.again());
-                if (!archiveAll(batch.stream().map(SeqEntry::ino).toList(), again)) {
-                    break;
-                }
-                position = reached(
-                        new StorePosition(batch.getLast().seq(), batch.getLast().ino(), again));
+                save(at);
+            } while (more && !stop.getAsBoolean());
+            large.collect(options.once(), this::takeLarge);
+            if (options.once()) {
+                archive(due());
+                large.collect(true, this::take);
             }
-            if (packer.isDue() && !stop.getAsBoolean()) {
-                position = finishPack(position);
+            if (flush || options.once()) {
+                recordPack();
             }
+            save(at);
             done = true;
-            return position.again().size();
+            StorePosition.Skipped skipped = at.skipped.range();
+            return pending.failed() + (skipped == null ? 0 : skipped.files());
         } finally {
             if (!done) {
                 close();
@@ -116,143 +161,156 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** Gives up a pack that is not complete: its files come again. */
+    private Cursor resume() {
+        StorePosition saved = history.position();
+        saved.again().stream().filter(ino -> !pending.contains(ino)).forEach(ino -> pending.retryIn(ino, 0));
+        Cursor at = new Cursor(volume, clock, saved);
+        cursor = at;
+        return at;
+    }
+
+    /** Gives up a pack that is not complete: the next pass goes on from the saved position. */
     @Override
     public void close() throws IOException {
-        ahead = null;
+        cursor = null;
         packer.close();
     }
 
-    private StorePosition reached(StorePosition position) throws FsException, IOException {
-        if (packer.isEmpty()) {
-            return save(position);
-        }
-        ahead = position;
-        return position;
-    }
-
-    private StorePosition finishPack(StorePosition position) throws FsException, IOException, InterruptedException {
-        SortedSet<Long> again = new TreeSet<>(position.again());
-        recordPack(again);
-        return save(new StorePosition(position.seq(), position.ino(), again));
-    }
-
-    /** @param again is given those that could not be recorded */
-    private void recordPack(SortedSet<Long> again) throws FsException, IOException, InterruptedException {
-        List<Packer.Packed> packed = packer.finish();
-        List<Future<List<Future<Result>>>> running = new ArrayList<>();
-        for (int from = 0; from < packed.size(); from += RECORDED_TOGETHER) {
-            List<Packer.Packed> some = packed.subList(from, Math.min(packed.size(), from + RECORDED_TOGETHER));
-            running.add(threads.submit(() -> smallFiles.record(some)));
-        }
-        Iterator<Packer.Packed> next = packed.iterator();
-        for (Future<List<Future<Result>>> some : running) {
-            for (Future<Result> one : await(some)) {
-                long ino = next.next().ino();
-                if (await(one).isLeft()) {
-                    again.add(ino);
-                }
+    private List<Long> due() {
+        Set<Long> inos = new LinkedHashSet<>(pending.due());
+        for (Long ino = hints.poll(); ino != null; ino = hints.poll()) {
+            if (!pending.contains(ino)) {
+                inos.add(ino);
             }
         }
+        return List.copyOf(inos);
     }
 
-    private StorePosition tryAgain(StorePosition position) throws FsException, IOException, InterruptedException {
-        if (position.again().isEmpty() || clock.nanoTime() - nextAgainNanos < 0) {
-            return position;
+    /** @return whether there was one */
+    private boolean nextBatch(Cursor at) throws FsException, IOException, InterruptedException {
+        List<SeqEntry> batch = at.index.next();
+        if (batch.isEmpty()) {
+            return false;
         }
-        nextAgainNanos = clock.nanoTime() + AGAIN_NANOS;
-        SortedSet<Long> again = new TreeSet<>();
-        if (!archiveAll(List.copyOf(position.again()), again) || again.equals(position.again())) {
-            return position;
+        at.begunSeq = batch.getLast().seq();
+        if (archive(batch.stream().map(SeqEntry::ino).toList())) {
+            at.done = batch.getLast();
+        } else {
+            at.index.rewind(ChangeIndex.after(at.done.seq(), at.done.ino()));
         }
-        return reached(new StorePosition(position.seq(), position.ino(), again));
+        return true;
     }
 
-    /** First the records, then the position that relies on them. */
-    private StorePosition save(StorePosition position) throws FsException, IOException {
-        volume.sync();
-        store.savePosition(position);
-        ahead = null;
-        return position;
+    /** @return whether a rescan is under way */
+    private boolean rescan(Cursor at) throws FsException, IOException, InterruptedException {
+        if (!at.skipped.isDue()) {
+            return false;
+        }
+        List<Long> inos = at.skipped.next();
+        if (inos.isEmpty()) {
+            recordPack();
+            at.skipped.endRescan();
+        } else if (!archive(inos.stream().filter(ino -> !pending.contains(ino)).toList())) {
+            at.skipped.add(at.done.seq(), at.done.seq());
+        }
+        return !inos.isEmpty();
     }
 
-    /** Where to go on behind a position. */
-    public static SeqEntry after(StorePosition p) {
-        return p.ino() == -1L ? new SeqEntry(p.seq() + 1, 0) : new SeqEntry(p.seq(), p.ino() + 1);
+    /** @return false if it was to stop before the last one */
+    private boolean archive(List<Long> inos) throws FsException, IOException, InterruptedException {
+        boolean[] complete = {true};
+        // A later change of a file in the pack shows when it gets its record, and one of a large file after its copy.
+        List<Long> others = inos.stream()
+                .filter(ino -> !packer.contains(ino) && !large.contains(ino))
+                .toList();
+        batches.archive(others, large.maxOtherBytes(), (ino, result) -> {
+            complete[0] &= result.outcome() != Outcome.STOPPED;
+            take(ino, result);
+            if (packer.isFull()) {
+                recordPack();
+            }
+        });
+        return complete[0];
     }
 
-    /**
-     * Archives files, or puts them into a pack, in their order.
-     *
-     * @param again is given those to look at again
-     * @return false if it was to stop before the last one
-     */
-    private boolean archiveAll(List<Long> inos, SortedSet<Long> again)
-            throws FsException, IOException, InterruptedException {
-        Deque<Future<List<Future<Result>>>> running = new ArrayDeque<>();
-        boolean complete = true;
-        int next = 0;
-        try {
-            for (int done = 0; done < inos.size(); ) {
-                while (next < inos.size() && running.size() < AHEAD / READ_TOGETHER) {
-                    List<Long> some = inos.subList(next, Math.min(inos.size(), next + READ_TOGETHER));
-                    running.add(threads.submit(() -> smallFiles.archive(some)));
-                    next += some.size();
-                }
-                for (Future<Result> one : await(running.remove())) {
-                    complete &= take(inos.get(done++), await(one), again);
+    private void recordPack() throws FsException, IOException, InterruptedException {
+        batches.record(packer.finish(), this::take);
+    }
+
+    private void takeLarge(long ino, Result result) throws IOException {
+        take(ino, result);
+        if (result.outcome() == Outcome.ARCHIVED || result.outcome() == Outcome.CURRENT) {
+            // the index may have shown a later change while the result was not collected
+            pending.retryIn(ino, 0);
+        }
+    }
+
+    private void take(long ino, Result result) throws IOException {
+        switch (result.outcome()) {
+            case ARCHIVED, CURRENT -> {
+                pending.remove(ino);
+                settling.forget(ino);
+                files.over(ino);
+            }
+            case PACKED -> packer.add(Objects.requireNonNull(result.small()));
+            case WAITING -> pending.retryIn(ino, result.waitNanos());
+            case LARGE -> {
+                pending.retryIn(ino, 0);
+                large.start(ino);
+            }
+            case CHANGED, INTERIM -> {
+                files.over(ino);
+                // Its change may be behind the position already: it was passed over while the file was in the pack.
+                settling.changed(ino, result.outcome() == Outcome.INTERIM);
+                if (pending.contains(ino) || pending.size() < PendingFiles.MAX_FILES) {
+                    pending.retryIn(ino, CHANGED_NANOS);
+                } else {
+                    skip();
                 }
             }
-            return complete;
-        } finally {
-            running.forEach(some -> some.cancel(false));
-        }
-    }
-
-    /** @return false if the file was not looked at, since it is to stop */
-    private boolean take(long ino, Result result, SortedSet<Long> again)
-            throws FsException, IOException, InterruptedException {
-        if (result.small() != null) {
-            packer.add(result.small());
-        }
-        if (packer.isFull()) {
-            recordPack(again);
-        }
-        if (result.isLeft()) {
-            again.add(ino);
+            case NAMELESS, COLD, FAILED -> {
+                settling.forget(ino);
+                if (!pending.retryFailed(ino, result.outcome() == Outcome.FAILED)) {
+                    skip();
+                }
+            }
+            case STOPPED -> {}
         }
         log.progress("archived " + Counted.of(log.get(AgentCount.FILES_ARCHIVED), "file"));
-        return result.outcome() != Outcome.STOPPED;
     }
 
-    /** What a thread of the executor has made, or has thrown. */
-    public static <T> T await(Future<T> future) throws FsException, IOException, InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            switch (e.getCause()) {
-                case FsException fs -> throw fs;
-                case IOException io -> throw io;
-                case null, default -> throw new IllegalStateException(e);
+    private void skip() {
+        Cursor at = Objects.requireNonNull(cursor);
+        at.skipped.add(history.position().seq(), at.begunSeq);
+    }
+
+    /** Not while files are in a pack that is not complete. */
+    private void save(Cursor at) throws FsException, IOException {
+        if (packer.isEmpty()) {
+            StorePosition now = new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range());
+            if (!now.equals(history.position())) {
+                history.save(now);
             }
         }
+        history.confirmPosition(false);
     }
 
-    /** What a pass would archive, to a line each; changes nothing. */
+    /** Prints a line for each file that a pass would archive; changes nothing. */
     public void show() throws FsException, IOException {
-        StorePosition position = store.position();
-        for (long ino : position.again()) {
+        StorePosition from = History.position(volume, store);
+        for (long ino : from.again()) {
             files.show(ino);
         }
-        List<SeqEntry> batch = volume.changed(after(position), BATCH);
-        while (!batch.isEmpty() && !stop.getAsBoolean()) {
-            for (SeqEntry entry : batch) {
-                files.show(entry.ino());
+        StorePosition.Skipped skipped = from.skipped();
+        ChangeIndex index = new ChangeIndex(
+                volume,
+                skipped == null ? ChangeIndex.after(from.seq(), from.ino()) : new SeqEntry(skipped.firstSeq(), 0));
+        for (List<Long> inos = index.nextInos(); !inos.isEmpty() && !stop.getAsBoolean(); inos = index.nextInos()) {
+            for (long ino : inos) {
+                if (!from.again().contains(ino)) {
+                    files.show(ino);
+                }
             }
-            batch = volume.changed(
-                    after(new StorePosition(
-                            batch.getLast().seq(), batch.getLast().ino(), new TreeSet<>())),
-                    BATCH);
         }
     }
 }

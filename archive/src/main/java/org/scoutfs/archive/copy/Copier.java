@@ -5,21 +5,23 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Timespec;
 
-/**
- * Copies the contents of one file at one version into the store. Threads may share it; each copy has a buffer of one
- * part, or of a small file.
- */
+/** Copies contents into the store. Threads may share it; each copy has a buffer of one part, or of a small file. */
 public final class Copier {
-    static final int BLOCK = 4096;
     private static final long PART = ArchiveStore.PART_BYTES;
+
+    /** From here on the size of an object decides the size of its parts in a bucket, and whether it is taken. */
+    private static final long COUNT_PARTS_FROM_BYTES = 64L << 30;
 
     private final ArchiveStore store;
     private final BooleanSupplier stop;
@@ -31,42 +33,92 @@ public final class Copier {
     }
 
     /**
+     * Copies a file at one version.
+     *
      * @return the object; null if the file changed meanwhile, or it is to stop
      * @throws IOException if the store cannot be written
      * @throws FsException if the file cannot be read
      */
+    public @Nullable Place copy(long ino, VolumeFile file, VolumeFile.State state) throws IOException, FsException {
+        return copy(version(ino, state), file, true);
+    }
+
+    /** @param unchanged false: the object is made even if the file changes meanwhile, unless it becomes shorter */
     @Nullable
-    public Place copy(long ino, VolumeFile file, VolumeFile.State state) throws IOException, FsException {
+    Place copy(FileVersion as, VolumeFile file, boolean unchanged) throws IOException, FsException {
+        long size = as.size();
         try (Arena arena = Arena.ofConfined();
-                ObjectWriter writer = store.write(version(ino, state))) {
-            MemorySegment buffer = arena.allocate(blocks(Math.min(PART, state.size())), BLOCK);
-            for (long at = 0; at < state.size(); ) {
+                ObjectWriter writer = store.write(counted(as, file))) {
+            MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(Math.min(PART, size)), VolumeFile.BLOCK);
+            for (long at = 0; at < size; ) {
                 if (stop.getAsBoolean()) {
                     return null;
                 }
-                long hole = hole(file, at, state.size());
+                long hole = hole(file, at, size);
                 if (hole > 0) {
                     writer.hole(hole);
                     at += hole;
                     continue;
                 }
-                MemorySegment part = buffer.asSlice(0, Math.min(PART, state.size() - at));
-                if (!fill(file, at, buffer, part.byteSize())) {
+                MemorySegment part = buffer.asSlice(0, Math.min(PART, size - at));
+                if (!file.readFully(at, buffer, part.byteSize())) {
                     return null;
                 }
                 writer.part(part);
                 at += part.byteSize();
             }
             // once before the object gets its name, so that most changes leave nothing in the store
-            if (file.state().version() != state.version()) {
-                return null;
+            VolumeFile.State now = file.state();
+            return (unchanged ? now.version() == as.version() : now.size() >= size) ? writer.finish() : null;
+        }
+    }
+
+    /** A huge sparse file is a small object. */
+    private static FileVersion counted(FileVersion file, VolumeFile contents) throws FsException {
+        if (file.size() < COUNT_PARTS_FROM_BYTES || file.holeBytes() < PART) {
+            return file;
+        }
+        long stored = 0;
+        for (long at = 0; at < file.size(); ) {
+            long hole = hole(contents, at, file.size());
+            stored += hole == 0 ? PART : 0;
+            at += hole == 0 ? Math.min(PART, file.size() - at) : hole;
+        }
+        return new FileVersion(file.ino(), file.version(), file.size(), file.holeBytes(), file.mtime(), stored);
+    }
+
+    /**
+     * Copies an object of another store.
+     *
+     * @return null if it is to stop
+     */
+    public @Nullable Place copy(long ino, Sources.Source source, Timespec mtime) throws IOException {
+        StoredObject object = source.object();
+        long stored = object.storedBytes();
+        FileVersion version =
+                new FileVersion(ino, source.version(), object.size(), object.size() - stored, mtime, stored);
+        try (Arena arena = Arena.ofConfined();
+                ObjectWriter writer = store.write(version)) {
+            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
+            for (long part = 0; part < object.endPart(); part++) {
+                if (stop.getAsBoolean()) {
+                    return null;
+                }
+                long next = object.nextStored(part);
+                if (next > part) {
+                    writer.hole((next == object.endPart() ? object.size() : next * PART) - part * PART);
+                    part = next;
+                }
+                if (part < object.endPart()) {
+                    writer.part(object.readPart(part, buffer));
+                }
             }
             return writer.finish();
         }
     }
 
     static FileVersion version(long ino, VolumeFile.State state) {
-        long holes = state.size() - state.online() * BLOCK;
+        long holes = state.size() - state.online() * VolumeFile.BLOCK;
         return new FileVersion(ino, state.version(), state.size(), holes, state.mtime());
     }
 
@@ -82,45 +134,24 @@ public final class Copier {
     /**
      * Makes the object of a small file, without the store.
      *
+     * @param unchanged as for a copy
      * @return null if the file changed meanwhile
      */
-    PackWriter.@Nullable Encoded encode(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
+    PackWriter.@Nullable Encoded encode(long ino, VolumeFile file, VolumeFile.State state, boolean unchanged)
+            throws FsException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment buffer = arena.allocate(blocks(state.size()), BLOCK);
-            if (!fill(file, 0, buffer, state.size()) || file.state().version() != state.version()) {
+            MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(state.size()), VolumeFile.BLOCK);
+            if (!file.readFully(0, buffer, state.size())
+                    || unchanged && file.state().version() != state.version()) {
                 return null;
             }
             return PackWriter.encode(version(ino, state), buffer.asSlice(0, state.size()));
         }
     }
 
-    /**
-     * How many bytes from a place on are a hole, in whole parts or up to the end: one question for the largest hole.
-     */
+    /** How many bytes from a place on are a hole, in whole parts or up to the end: one call for the largest hole. */
     private static long hole(VolumeFile file, long from, long size) throws FsException {
         long data = file.nextData(from);
         return data < 0 || data >= size ? size - from : (data - from) / PART * PART;
-    }
-
-    /** So many bytes in whole blocks, as reads past the cache want them. */
-    private static long blocks(long bytes) {
-        return bytes + BLOCK - 1 & -BLOCK;
-    }
-
-    /**
-     * Reads at least so many bytes.
-     *
-     * @return false if the file has become shorter
-     */
-    private static boolean fill(VolumeFile file, long offset, MemorySegment buffer, long bytes) throws FsException {
-        MemorySegment wanted = buffer.asSlice(0, blocks(bytes));
-        for (long done = 0; done < bytes; ) {
-            int count = file.read(offset + done, wanted.asSlice(done));
-            if (count == 0) {
-                return false;
-            }
-            done += count;
-        }
-        return true;
     }
 }

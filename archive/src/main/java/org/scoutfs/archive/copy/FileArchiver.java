@@ -1,71 +1,60 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.Result.Outcome;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.stage.Sources;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.Failures;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
-/** Archives one file, or makes it ready for a pack. All threads. */
-public final class FileArchiver {
-    /** What became of one file. */
-    enum Outcome {
-        ARCHIVED,
-        /** Read, and to be put into a pack. */
-        PACKED,
-        /** Nothing to do. */
-        CURRENT,
-        CHANGED,
-        /** It has no name, but may get one without another change of its contents: to look at again. */
-        NAMELESS,
-        FAILED,
-        STOPPED
-    }
-
-    /** @param small only if it is {@link Outcome#PACKED} */
-    public record Result(Outcome outcome, Packer.@Nullable Small small) {
-        static Result of(Outcome outcome) {
-            return new Result(outcome, null);
-        }
-
-        /** Whether the file is to be looked at again, although no index will show it. */
-        boolean isLeft() {
-            return outcome == Outcome.FAILED || outcome == Outcome.NAMELESS;
-        }
-    }
-
-    /** Brings a file back as a whole before it can be copied. */
-    @FunctionalInterface
-    public interface Stage {
-        void stage(long ino) throws FsException, IOException;
-    }
-
+/**
+ * Archives one file, or makes it ready for a pack. What is wrong with that file alone is a {@link Result}. All threads.
+ */
+final class FileArchiver {
     private final Volume volume;
     private final ArchiveStore store;
     private final Copier copier;
-    private final Stage stager;
+    private final Staging staging;
+    private final Settling settling;
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
 
-    FileArchiver(Volume volume, ArchiveStore store, Stage stager, HostClock clock, AgentLog log, BooleanSupplier stop) {
+    /** The files that this has reported as failed or cold. Those of other stores are not its to withdraw. */
+    private final Set<Long> reported = ConcurrentHashMap.newKeySet();
+
+    FileArchiver(
+            Volume volume,
+            ArchiveStore store,
+            Staging staging,
+            Settling settling,
+            HostClock clock,
+            AgentLog log,
+            BooleanSupplier stop) {
         this.volume = volume;
         this.store = store;
         this.copier = new Copier(store, stop);
-        this.stager = stager;
+        this.staging = staging;
+        this.settling = settling;
         this.clock = clock;
         this.log = log;
         this.stop = stop;
@@ -75,12 +64,13 @@ public final class FileArchiver {
         return stop.getAsBoolean();
     }
 
-    Result archive(long ino) throws FsException, IOException {
+    /** @param maxBytes a file with more is not copied, but {@link Outcome#LARGE} */
+    Result archive(long ino, long maxBytes) throws FsException, IOException {
         if (isStopped()) {
             return Result.of(Outcome.STOPPED);
         }
         // past the cache: it has the bytes of a write before the volume has them, and their version
-        return withFile(ino, Volume.Access.READ_DEVICE, file -> archive(ino, file));
+        return withFile(ino, Volume.Access.READ_DEVICE, file -> archive(ino, file, maxBytes));
     }
 
     /** Says in a file in which pack its contents are. */
@@ -97,61 +87,144 @@ public final class FileArchiver {
     /**
      * Does something with a file.
      *
-     * @throws FsException if the volume does not answer any more; what is wrong with one file only is an outcome
+     * @throws FsException if the volume does not answer any more
      * @throws IOException if the store does not
      */
     private Result withFile(long ino, Volume.Access access, Step step) throws FsException, IOException {
         try (VolumeFile file = volume.open(ino, access)) {
-            return over(ino, step.with(file));
+            return step.with(file);
         } catch (FsException e) {
-            if (isGone(e)) {
+            if (Volume.isGone(e)) {
                 boolean exists = Arrays.binarySearch(volume.group(ino), ino) >= 0;
-                return over(ino, Result.of(exists ? Outcome.NAMELESS : Outcome.CURRENT));
+                return Result.of(exists ? Outcome.NAMELESS : Outcome.CURRENT);
             }
             if (!volume.isAlive()) {
                 throw e;
             }
             return failed(ino, Failures.line(e));
-        } catch (DamagedObjectException e) {
-            return failed(ino, "it is offline, and " + e.getMessage());
+        } catch (ColdObjectException e) {
+            report(ino);
+            log.troubles().waitsForCold(ino, volume.name(ino));
+            return Result.of(Outcome.COLD);
+        } catch (ObjectException e) {
+            return failed(ino, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Whether an inode cannot be opened because it has no name any more. */
-    public static boolean isGone(FsException e) {
-        return e.errno() == Errno.ESTALE || e.errno() == Errno.ENOENT;
+    private void report(long ino) {
+        if (reported.size() < 2 * PendingFiles.MAX_FAILED) {
+            reported.add(ino);
+        }
     }
 
     /** Nothing keeps this file from the archive any more. */
-    Result over(long ino, Result result) {
-        log.troubles().over(ArchiveTrouble.ARCHIVING, ino);
-        return result;
+    void over(long ino) {
+        if (reported.remove(ino)) {
+            log.troubles().over(ArchiveTrouble.ARCHIVING, ino);
+            log.troubles().coldIsOver(ino);
+        }
     }
 
     private Result failed(long ino, String why) {
         String name = volume.name(ino);
+        report(ino);
         log.count(AgentCount.FILES_NOT_ARCHIVED, 1);
         log.troubles().report(ArchiveTrouble.ARCHIVING, ino, name + ": " + why);
         log.problem("cannot archive " + name + ", will try again: " + why);
         return Result.of(Outcome.FAILED);
     }
 
-    private Result archive(long ino, VolumeFile file) throws FsException, IOException {
+    private Result archive(long ino, VolumeFile file, long maxBytes) throws FsException, IOException {
         VolumeFile.State state = file.state();
-        if (!needsCopy(ino, file, state)) {
+        if (!state.regular() || state.size() == 0) {
+            return Result.of(Outcome.CURRENT);
+        }
+        ArchiveRecord record = ArchiveRecord.of(ino, file, store);
+        if (record != null && record.covers(state)) {
             return Result.of(Outcome.CURRENT);
         }
         // not for blocks beyond the end, which an interrupted truncate leaves offline
-        if (state.offline() > 0 && !file.offline(0, state.size()).isEmpty()) {
-            stager.stage(ino);
+        boolean offline = state.offline() > 0 && !file.offline(0, state.size()).isEmpty();
+        boolean elsewhere = offline && staging.sources().cover(ino, file, state);
+        Settling.Verdict verdict = elsewhere ? Settling.Verdict.NOW : settling.decide(ino, state, record != null);
+        if (verdict.waitNanos() > 0) {
+            return Result.waiting(verdict.waitNanos());
+        }
+        if ((state.online() + state.offline()) * VolumeFile.BLOCK > maxBytes) {
+            return Result.of(Outcome.LARGE);
+        }
+        if (elsewhere) {
+            return fromOtherStore(ino, file, state);
+        }
+        if (offline) {
+            try {
+                staging.stageNow(ino);
+            } catch (IOException e) {
+                return unavailable(ino, e);
+            }
             state = file.state();
+            if (!file.offline(0, state.size()).isEmpty()) {
+                return interrupted();
+            }
         }
+        return fromVolume(ino, file, state, !verdict.overdue());
+    }
+
+    /** The store that offline contents have to come from may be another one: this one goes on. */
+    private Result unavailable(long ino, IOException why) throws ColdObjectException {
+        if (why instanceof ColdObjectException cold) {
+            throw cold;
+        }
+        return failed(ino, "it is offline, and " + Reason.of(why));
+    }
+
+    private Result fromVolume(long ino, VolumeFile file, VolumeFile.State state, boolean unchanged)
+            throws FsException, IOException {
         if (copier.isPacked(state)) {
-            PackWriter.Encoded object = copier.encode(ino, file, state);
-            return object == null ? interrupted() : new Result(Outcome.PACKED, new Packer.Small(ino, state, object));
+            PackWriter.Encoded object = copier.encode(ino, file, state, unchanged);
+            return object == null ? interrupted() : Result.packed(ino, state, object);
         }
-        Place place = copier.copy(ino, file, state);
+        Place place;
+        try {
+            place = copier.copy(Copier.version(ino, state), file, unchanged);
+        } catch (IOException e) {
+            return refused(ino, state, e);
+        }
         return place == null ? interrupted() : record(file, state, place);
+    }
+
+    /** Released contents go from store to store: through the volume they would fill its data device. */
+    private Result fromOtherStore(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
+        Sources.Source source;
+        try {
+            source = staging.sources()
+                    .openElsewhere(ino, file, new OfflineContents(state.version(), state.size(), state.mtime()), store);
+        } catch (IOException e) {
+            return unavailable(ino, e);
+        }
+        Place place;
+        try (source) {
+            if (source.version() != state.version()) {
+                return failed(ino, "it is offline, and no store that answers has its present version");
+            }
+            if (copier.isPacked(state)) {
+                MemorySegment contents =
+                        source.object().readPart(0, MemorySegment.ofArray(new byte[(int) state.size()]));
+                return Result.packed(ino, state, PackWriter.encode(Copier.version(ino, state), contents));
+            }
+            place = copier.copy(ino, source, state.mtime());
+        } catch (IOException e) {
+            return refused(ino, state, e);
+        }
+        return place == null ? interrupted() : record(file, state, place);
+    }
+
+    /** A store that has no room for one large file, or fails at it, may still take the others. */
+    private Result refused(long ino, VolumeFile.State state, IOException why) throws IOException {
+        if (why instanceof ObjectException || Copier.isSmall(state) || !store.takesObjects()) {
+            throw why;
+        }
+        return failed(ino, "the store " + store.location() + " does not take it: " + Reason.of(why));
     }
 
     private Result interrupted() {
@@ -162,16 +235,15 @@ public final class FileArchiver {
         return Result.of(Outcome.CHANGED);
     }
 
-    /**
-     * The last look. A change right after it makes the record one of an old version, with which nothing can be
-     * released.
-     */
+    /** A change right after this makes the record one of an old version, with which nothing can be released. */
     private Result record(VolumeFile file, VolumeFile.State state, Place place) throws FsException {
-        if (file.state().version() != state.version()) {
-            return interrupted();
+        ArchiveRecord record = new ArchiveRecord(store, place, state, clock);
+        if (record.setIn(volume, file, store, state.version())) {
+            return recorded(state);
         }
-        file.setRecord(store.recordName(), new ArchiveRecord(store, place, state, clock).text());
-        return recorded(state);
+        file.setRecord(ArchiveRecord.interimName(store), record.text());
+        log.count(AgentCount.FILES_CHANGED_WHILE_COPIED, 1);
+        return Result.of(Outcome.INTERIM);
     }
 
     /** Counts a file that says now where its contents are. */
@@ -181,24 +253,20 @@ public final class FileArchiver {
         return Result.of(Outcome.ARCHIVED);
     }
 
-    private boolean needsCopy(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
-        if (!state.regular() || state.size() == 0) {
-            return false;
-        }
-        ArchiveRecord record = ArchiveRecord.of(ino, file, store);
-        return record == null || !record.covers(state);
-    }
-
-    /** Tells whether a file would be archived. */
+    /** Prints a line if a file would be archived. */
     void show(long ino) throws FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
             VolumeFile.State state = file.state();
-            if (needsCopy(ino, file, state)) {
+            ArchiveRecord record = ArchiveRecord.of(ino, file, store);
+            if (state.regular() && state.size() > 0 && (record == null || !record.covers(state))) {
                 log.plain("would archive " + volume.name(ino) + ", " + state.size() + " bytes");
             }
         } catch (FsException e) {
-            if (!isGone(e)) {
+            if (!volume.isAlive()) {
                 throw e;
+            }
+            if (!Volume.isGone(e)) {
+                log.problem(volume.name(ino) + ": " + Failures.line(e));
             }
         }
     }

@@ -1,8 +1,9 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
@@ -24,7 +25,7 @@ final class Packer implements AutoCloseable {
     private final ArchiveStore store;
     private final HostClock clock;
     private final long delayNanos;
-    private final List<Packed> files = new ArrayList<>();
+    private final Map<Long, Packed> files = new LinkedHashMap<>();
     private @Nullable PackWriter pack;
     private long sinceNanos;
 
@@ -37,6 +38,10 @@ final class Packer implements AutoCloseable {
 
     boolean isEmpty() {
         return files.isEmpty();
+    }
+
+    boolean contains(long ino) {
+        return files.containsKey(ino);
     }
 
     /** Whether the pack has to be finished now. */
@@ -52,7 +57,7 @@ final class Packer implements AutoCloseable {
             pack = open;
             sinceNanos = clock.nanoTime();
         }
-        files.add(new Packed(file.ino(), file.state(), open.add(file.object())));
+        files.put(file.ino(), new Packed(file.ino(), file.state(), open.add(file.object())));
     }
 
     boolean isFull() {
@@ -67,7 +72,7 @@ final class Packer implements AutoCloseable {
             return List.of();
         }
         open.finish();
-        List<Packed> complete = List.copyOf(files);
+        List<Packed> complete = List.copyOf(files.values());
         close();
         return complete;
     }

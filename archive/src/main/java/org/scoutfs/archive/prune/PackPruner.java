@@ -8,10 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.copy.FileArchiver;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -151,11 +150,11 @@ public final class PackPruner extends Pruning {
             VolumeFile.State state = file.state();
             long needed = state.offline() == 0
                     ? state.version()
-                    : Sources.released(ino, file, state, store).version();
+                    : OfflineContents.of(ino, file, state, List.of(store)).version();
             boolean covered = record != null && record.object().version() == needed;
             return record != null && part.equals(record.place().in()) || !covered && version == needed;
         } catch (FsException e) {
-            if (FileArchiver.isGone(e)) {
+            if (Volume.isGone(e)) {
                 // it has no name, and may get one
                 return true;
             }
@@ -226,7 +225,7 @@ public final class PackPruner extends Pruning {
                 file.setRecord(store.recordName(), record.at(one.to()).text());
             }
         } catch (FsException e) {
-            if (!FileArchiver.isGone(e)) {
+            if (!Volume.isGone(e)) {
                 throw e;
             }
         }

@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Sources;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -40,21 +43,18 @@ public final class Pruner extends Pruning {
 
     @Override
     public void prune() throws FsException, IOException {
-        store.forEachFolder(this::pruneFolder);
-        for (Path temporary : store.temporaries()) {
-            removeIfOld(temporary);
-        }
-    }
-
-    private void pruneFolder(List<ObjectName> names) throws FsException, IOException {
-        for (ObjectName name : names) {
-            if (history.contains(name.ino(), name.version()) || isNeeded(name)) {
+        List<ObjectStorage.Info> all = new ArrayList<>();
+        store.storage().forEach(LargeName.PREFIX, all::add);
+        for (ObjectStorage.Info object : all) {
+            ObjectName name =
+                    ObjectName.parse(object.name().substring(object.name().lastIndexOf('/') + 1));
+            if (name == null || history.contains(name.ino(), name.version()) || isNeeded(name)) {
                 kept++;
             } else {
-                removeIfOld(store.path(name));
+                removeIfOld(store.directories().getFirst().resolve(object.name()));
             }
+            progress();
         }
-        progress();
     }
 
     private boolean isNeeded(ObjectName name) throws FsException {
@@ -70,7 +70,9 @@ public final class Pruner extends Pruning {
             VolumeFile.State state = file.state();
             return state.version() == name.version()
                     || state.offline() > 0
-                            && Sources.released(name.ino(), file, state, store).version() == name.version();
+                            && OfflineContents.of(name.ino(), file, state, List.of(store))
+                                            .version()
+                                    == name.version();
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE || e.errno() == Errno.ENOENT) {
                 return true;

@@ -1,17 +1,24 @@
 package org.scoutfs.archive.record;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
 
 /**
  * What an attribute of a file says ({@link ArchiveStore#recordName}): where which version of it is archived. One line
@@ -29,14 +36,80 @@ public record ArchiveRecord(long store, Place place, long size, Timespec mtime, 
         this(store.id(), place, state.size(), state.mtime(), clock.wallTime().seconds());
     }
 
+    /**
+     * The attribute with an <i>interim copy</i>: contents that were read from a file that has changed since, perhaps
+     * even meanwhile. Only a restore uses it, and only if it is of a later version than the record.
+     */
+    public static String interimName(ArchiveStore store) {
+        return store.recordName() + ".interim";
+    }
+
+    /** The interim copy of a file in one store; null if it has none, or if its record has superseded it. */
+    public static @Nullable ArchiveRecord interim(long ino, VolumeFile file, ArchiveStore store) throws FsException {
+        return later(own(file.record(interimName(store)), ino, store), of(ino, file, store));
+    }
+
+    /** As {@link #of(long, VolumeFile, ArchiveStore)}, in the catalog. */
+    public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
+        return own(attribute(inode, store.recordName()), ino, store);
+    }
+
+    /** As {@link #interim(long, VolumeFile, ArchiveStore)}, in the catalog. */
+    public static @Nullable ArchiveRecord interim(long ino, CatalogInode inode, ArchiveStore store) {
+        return later(own(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
+    }
+
+    private static @Nullable ArchiveRecord later(@Nullable ArchiveRecord one, @Nullable ArchiveRecord than) {
+        return one != null && (than == null || Long.compareUnsigned(one.version(), than.version()) > 0) ? one : null;
+    }
+
+    private static @Nullable String attribute(CatalogInode inode, String name) {
+        byte[] wanted = NameText.encode(name);
+        for (CatalogInode.Xattr xattr : inode.xattrs()) {
+            if (Arrays.equals(xattr.name(), wanted)) {
+                return NameText.decode(xattr.value());
+            }
+        }
+        return null;
+    }
+
+    /** Null if the text is no record, or is that of another file or store. */
+    public static @Nullable ArchiveRecord own(@Nullable String text, long ino, ArchiveStore store) {
+        ArchiveRecord record = parse(text);
+        return record != null && record.isFor(ino, store.id()) ? record : null;
+    }
+
+    /**
+     * Gives a file this record unless its version is no longer the one given. Where the mount compares and sets with
+     * one call, an agent that was suspended cannot put it over the later record of another agent.
+     *
+     * @return whether it was set
+     */
+    public boolean setIn(Volume volume, VolumeFile file, ArchiveStore in, long fileVersion) throws FsException {
+        long ino = object().ino();
+        FileRequest.Item item = new FileRequest.Item(ino, fileVersion, NameText.encode(text()));
+        if (volume.setRecords(in.recordName(), List.of(item)).contains(ino)) {
+            return true;
+        }
+        if (file.state().version() != fileVersion) {
+            return false;
+        }
+        file.setRecord(in.recordName(), text());
+        return true;
+    }
+
+    /** The version of the file that was archived. */
+    public long version() {
+        return object().version();
+    }
+
     public ObjectName object() {
         return place.name();
     }
 
     /** The record of one file in one store; null if it has none, or one that was copied from another file. */
     public static @Nullable ArchiveRecord of(long ino, VolumeFile file, ArchiveStore store) throws FsException {
-        ArchiveRecord record = parse(file.record(store.recordName()));
-        return record != null && record.isFor(ino, store.id()) ? record : null;
+        return own(file.record(store.recordName()), ino, store);
     }
 
     public String text() {
@@ -91,6 +164,11 @@ public record ArchiveRecord(long store, Place place, long size, Timespec mtime, 
     /** Whether it was written for this inode and this store: attributes can be copied from file to file. */
     public boolean isFor(long ino, long storeId) {
         return object().ino() == ino && store == storeId;
+    }
+
+    /** As the other, in the catalog. */
+    public boolean covers(InodeItem item) {
+        return version() == item.dataVersion() && size == item.size();
     }
 
     /** Whether all that the file holds now is in the archive. */

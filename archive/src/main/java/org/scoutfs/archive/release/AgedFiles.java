@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
@@ -12,8 +13,8 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * Releases files that were not used for some time, without opening every file at each look. A look at all files
  * remembers those that come due first, as many as there is room for; until the last of them is due, only these are
  * opened. What is used after that look comes due when the same span has passed since, and then all are looked at again.
- * A look at billions of files takes days, so it pauses each minute for the thread's other work, which is archiving. One
- * thread.
+ * A look at billions of files takes days, so it pauses each minute for the thread's other work, which is releasing for
+ * space. One thread.
  */
 public final class AgedFiles {
     /** How many are remembered. */
@@ -32,7 +33,7 @@ public final class AgedFiles {
     /** A look at all files that is under way. */
     private final class Look {
         final PriorityQueue<Due> latestFirst = new PriorityQueue<>((a, b) -> Long.signum(b.nanos() - a.nanos()));
-        SeqEntry from = Releaser.BEGIN;
+        SeqEntry from = ChangeIndex.START;
         /** Until then no file comes due but those that are remembered. */
         long endNanos;
 
@@ -41,7 +42,7 @@ public final class AgedFiles {
         }
 
         void note(SeqEntry file, Releaser.Result result) {
-            from = Releaser.after(file);
+            from = ChangeIndex.after(file.seq(), file.ino());
             Due due = due(file.ino(), result);
             if (result.outcome() == Releaser.Outcome.KEPT && due.isBefore(endNanos)) {
                 latestFirst.add(due);
@@ -80,6 +81,7 @@ public final class AgedFiles {
             lookAtNext();
             return true;
         }
+        releaser.loadUses();
         Look all = look == null ? new Look(in(afterSeconds)) : look;
         // After a failure it begins again: one file that always fails must not keep those before it online.
         look = null;
@@ -100,6 +102,9 @@ public final class AgedFiles {
 
     private void lookAtNext() throws FsException, IOException {
         long now = clock.nanoTime();
+        if (!next.isEmpty() && now - next.element().nanos() >= 0) {
+            releaser.loadUses();
+        }
         for (Due due = next.peek(); due != null && !releaser.isStopped() && now - due.nanos() >= 0; due = next.peek()) {
             Releaser.Result result = releaser.release(due.ino(), afterSeconds);
             next.remove();

@@ -22,6 +22,9 @@ public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, 
     public long excess(Volume.Space space) {
         long used = space.totalBytes() - space.freeBytes();
         long low = (long) (space.totalBytes() / 100.0 * lowPercent);
-        return space.usedPercent() >= highPercent ? Math.max(0, used - low) : 0;
+        long forWatermark = space.usedPercent() >= highPercent ? Math.max(0, used - low) : 0;
+        // recalls stop at the reserve, which may come before the watermark
+        boolean tight = highPercent <= 100 && space.freeBytes() < 2 * space.reserveBytes();
+        return forWatermark == 0 && tight ? 3 * space.reserveBytes() - space.freeBytes() : forWatermark;
     }
 }

@@ -1,15 +1,26 @@
 package org.scoutfs.archive.release;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.Failures;
@@ -19,17 +30,21 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Releases files whose present version is in all stores: it looks at the records, and at the objects that they name,
- * and has the volume compare the version once more. Follows the index of changes, which is the order of "least recently
- * changed". One thread.
+ * Releases files that are due and whose present version is in all stores. Whether a file is due is decided from its
+ * records alone; only then come the {@link CopyCheck}, and the volume's own comparison of the version. Follows the
+ * index of changes, which is the order of "least recently changed". One thread.
  */
 public final class Releaser {
-    private static final int BLOCK = 4096;
-    private static final int BATCH = 1024;
-    /** A file that is being executed or staged is looked at again so much later. */
+    /** A file that is being executed or staged is checked again so much later. */
     private static final long IN_USE_SECONDS = 60;
 
-    static final SeqEntry BEGIN = new SeqEntry(0, 0);
+    /** Clocks of hosts may differ by that. A time that is further ahead is wrong, and keeps no file online. */
+    private static final long SKEW_SECONDS = 300;
+
+    /** A file that was refused is not read back again for so long, unless it gets other records. */
+    private static final long REFUSED_NANOS = TimeUnit.HOURS.toNanos(6);
+
+    private static final int MAX_REFUSED = 10_000;
     private static final SeqEntry END = new SeqEntry(-1L, -1L);
 
     private final Volume volume;
@@ -39,8 +54,13 @@ public final class Releaser {
     private final AgentLog log;
     private final BooleanSupplier stop;
     private final boolean dryRun;
+    private final CopyCheck check;
+    private final Map<Long, Refusal> refused = new HashMap<>();
+
     /** Where the last release for space ended. */
-    private SeqEntry hand = BEGIN;
+    private SeqEntry hand = ChangeIndex.START;
+
+    private record Refusal(List<ArchiveRecord> records, long nanos) {}
 
     /** What became of one file. */
     public enum Outcome {
@@ -53,13 +73,13 @@ public final class Releaser {
         NOT_ARCHIVED,
         /** It changed in this moment. */
         CHANGED,
-        /** The archive has lost it. */
+        /** A copy is not sound, or the volume does not release it. The log says why. */
         REFUSED
     }
 
     /**
      * @param blocks how many it freed
-     * @param keptSeconds how long it will be kept still, if nobody uses it
+     * @param keptSeconds how long it will be kept still, if it is not used
      */
     public record Result(Outcome outcome, long blocks, long keptSeconds) {
         private static Result of(Outcome outcome) {
@@ -71,7 +91,7 @@ public final class Releaser {
         }
     }
 
-    /** Is told what became of a file. */
+    /** Gets what became of a file. */
     @FunctionalInterface
     interface Seen {
         /** @return whether to go on */
@@ -80,7 +100,7 @@ public final class Releaser {
 
     /**
      * @param stores all of which have to have a file before it may go
-     * @param isStaging whether a file, by inode number, is coming back just now
+     * @param isStaging whether a file, by inode number, is being staged just now
      */
     public Releaser(
             Volume volume,
@@ -97,10 +117,38 @@ public final class Releaser {
         this.log = log;
         this.stop = stop;
         this.dryRun = dryRun;
+        this.check = new CopyCheck(volume, clock, stop);
     }
 
     boolean isStopped() {
         return stop.getAsBoolean();
+    }
+
+    /** Reads when files were staged by other processes. */
+    public void loadUses() throws IOException {
+        for (ArchiveStore store : stores) {
+            store.uses().load();
+        }
+    }
+
+    /** Withdraws the reports of files that were refused and are gone or released. */
+    public void removeObsoleteReports() throws FsException {
+        for (long ino : log.troubles().of(ArchiveTrouble.RELEASING)) {
+            try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+                Refusal refusal = refused.get(ino);
+                VolumeFile.State state = file.state();
+                if (state.online() > 0
+                        && (refusal == null || refusal.records.getFirst().covers(state))) {
+                    continue;
+                }
+            } catch (FsException e) {
+                if (!Volume.isGone(e)) {
+                    continue;
+                }
+            }
+            refused.remove(ino);
+            log.troubles().over(ArchiveTrouble.RELEASING, ino);
+        }
     }
 
     /**
@@ -115,13 +163,13 @@ public final class Releaser {
     public long releaseInOrder(long keepSeconds, long bytes) throws FsException, IOException {
         long[] freed = {0};
         Seen enough = (file, result) -> {
-            freed[0] += result.blocks() * BLOCK;
-            hand = after(file);
+            freed[0] += result.blocks() * VolumeFile.BLOCK;
+            hand = ChangeIndex.after(file.seq(), file.ino());
             return freed[0] < bytes;
         };
         SeqEntry start = hand;
         if (releaseBetween(start, END, keepSeconds, enough)) {
-            releaseBetween(BEGIN, start, keepSeconds, enough);
+            releaseBetween(ChangeIndex.START, start, keepSeconds, enough);
         }
         return freed[0];
     }
@@ -137,12 +185,8 @@ public final class Releaser {
 
     private boolean releaseBetween(SeqEntry start, SeqEntry end, long keepSeconds, Seen seen)
             throws FsException, IOException {
-        SeqEntry from = start;
-        while (true) {
-            List<SeqEntry> batch = volume.changed(from, BATCH);
-            if (batch.isEmpty()) {
-                return true;
-            }
+        ChangeIndex index = new ChangeIndex(volume, start);
+        for (List<SeqEntry> batch = index.next(); !batch.isEmpty(); batch = index.next()) {
             for (SeqEntry file : batch) {
                 if (!isBefore(file, end)) {
                     return true;
@@ -151,18 +195,14 @@ public final class Releaser {
                     return false;
                 }
             }
-            from = after(batch.getLast());
             log.progress("released " + Counted.of(log.get(AgentCount.FILES_RELEASED), "file"));
         }
+        return true;
     }
 
     private static boolean isBefore(SeqEntry a, SeqEntry b) {
         int order = Long.compareUnsigned(a.seq(), b.seq());
         return order < 0 || order == 0 && Long.compareUnsigned(a.ino(), b.ino()) < 0;
-    }
-
-    static SeqEntry after(SeqEntry file) {
-        return file.ino() == -1L ? new SeqEntry(file.seq() + 1, 0) : new SeqEntry(file.seq(), file.ino() + 1);
     }
 
     /**
@@ -171,62 +211,156 @@ public final class Releaser {
      * @param keepSeconds not if it was changed, archived or staged within this time
      */
     public Result release(long ino, long keepSeconds) throws FsException, IOException {
+        return release(ino, keepSeconds, false);
+    }
+
+    /**
+     * For a file that an administrator has named: its copy counts if the data device has other bytes at that version.
+     */
+    public Result releaseNamed(long ino) throws FsException, IOException {
+        return release(ino, 0, true);
+    }
+
+    private Result release(long ino, long keepSeconds, boolean named) throws FsException, IOException {
         if (isStaging.test(ino)) {
             return Result.kept(IN_USE_SECONDS);
         }
         try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
-            return release(ino, file, keepSeconds);
+            return release(ino, file, keepSeconds, named);
         } catch (FsException e) {
+            if (!volume.isAlive()) {
+                throw e;
+            }
             return switch (e.errno()) {
                 case ESTALE -> Result.of(volume.isOpenable(ino) ? Outcome.CHANGED : Outcome.NOTHING);
                 case ENOENT -> Result.of(Outcome.NOTHING);
                 case ETXTBSY -> Result.kept(IN_USE_SECONDS);
-                default ->
-                    throw new FsException(
-                            e.errno(), "cannot release " + volume.name(ino) + ": " + Failures.text(e.errno()), e);
+                default -> refuse(ino, Failures.line(e), true);
             };
-        } catch (DamagedObjectException e) {
-            log.count(AgentCount.RELEASES_REFUSED, 1);
-            log.problem(volume.name(ino) + " is not released: " + e.getMessage());
-            return Result.of(Outcome.REFUSED);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while " + volume.name(ino) + " was checked");
         }
     }
 
-    private Result release(long ino, VolumeFile file, long keepSeconds) throws FsException, IOException {
+    private Result release(long ino, VolumeFile file, long keepSeconds, boolean named)
+            throws FsException, IOException, InterruptedException {
         VolumeFile.State state = file.state();
         if (!state.regular() || state.size() == 0 || state.online() == 0) {
             return Result.of(Outcome.NOTHING);
         }
-        long used = state.mtime().seconds();
+        List<ArchiveRecord> records = new ArrayList<>();
         for (ArchiveStore store : stores) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store);
             if (record == null || !record.covers(state)) {
                 return Result.of(Outcome.NOT_ARCHIVED);
             }
-            used = Math.max(used, Math.max(record.archivedSeconds(), lastUse(store, record, state)));
+            records.add(record);
         }
-        long left = used + keepSeconds - clock.wallTime().seconds();
+        long now = clock.wallTime().seconds();
+        long left = lastUse(ino, state, records, now) + keepSeconds - now;
         if (keepSeconds > 0 && left > 0) {
             return Result.kept(left);
         }
+        Refusal before = refused.get(ino);
+        if (before != null && before.records.equals(records) && clock.nanoTime() - before.nanos < REFUSED_NANOS) {
+            return Result.of(Outcome.REFUSED);
+        }
+        refused.remove(ino);
+        Result unsafe = check(ino, file, state, records, named);
+        if (unsafe != null) {
+            return unsafe;
+        }
         if (dryRun) {
-            log.plain("would release " + volume.name(ino) + ", " + state.online() * BLOCK + " bytes");
+            log.plain("would release " + volume.name(ino) + ", " + state.online() * VolumeFile.BLOCK + " bytes");
         } else {
             file.release(state.version());
             log.count(AgentCount.FILES_RELEASED, 1);
-            log.count(AgentCount.BYTES_RELEASED, state.online() * BLOCK);
+            log.count(AgentCount.BYTES_RELEASED, state.online() * VolumeFile.BLOCK);
+            log.troubles().over(ArchiveTrouble.RELEASING, ino);
         }
         return new Result(Outcome.RELEASED, state.online(), 0);
     }
 
-    /** Looks whether a store has a sound copy. */
-    private static long lastUse(ArchiveStore store, ArchiveRecord record, VolumeFile.State state) throws IOException {
-        try (StoredObject object = store.open(record.place())) {
-            if (object.size() != state.size()) {
-                throw new DamagedObjectException("object " + record.object() + " has " + object.size()
-                        + " bytes of contents, the file " + state.size());
+    private long lastUse(long ino, VolumeFile.State state, List<ArchiveRecord> records, long now) {
+        return Stream.of(
+                        Stream.of(state.mtime().seconds()),
+                        records.stream().map(ArchiveRecord::archivedSeconds),
+                        stores.stream().map(store -> store.uses().last(ino)))
+                .flatMap(times -> times)
+                .filter(seconds -> seconds <= now + SKEW_SECONDS)
+                .reduce(0L, Math::max);
+    }
+
+    /** Null if the file may go. */
+    private @Nullable Result check(
+            long ino, VolumeFile file, VolumeFile.State state, List<ArchiveRecord> records, boolean named)
+            throws FsException, IOException, InterruptedException {
+        for (int i = 0; i < stores.size(); i++) {
+            ArchiveStore store = stores.get(i);
+            ArchiveRecord record = records.get(i);
+            try {
+                if (dryRun) {
+                    store.inspect(record.place());
+                    continue;
+                }
+                check.requireSound(file, state, store, record);
+                boolean compared =
+                        i > 0 && record.object().equals(records.get(i - 1).object());
+                VolumeFile.Range differs = compared ? null : check.firstDifference(state, store, record);
+                if (differs != null) {
+                    Result unsafe = differs(ino, file, state, differs, named);
+                    if (unsafe != null) {
+                        remember(ino, records);
+                        return unsafe;
+                    }
+                }
+            } catch (ObjectException e) {
+                if (!dryRun) {
+                    DamagedCopies.note(volume, store, record, e);
+                }
+                if (!(e instanceof UnreadableObjectException)) {
+                    remember(ino, records);
+                }
+                return refuse(ino, String.valueOf(e.getMessage()), !(e instanceof DamagedObjectException));
             }
-            return object.lastUseSeconds();
         }
+        return isStopped() ? Result.kept(0) : null;
+    }
+
+    private @Nullable Result differs(
+            long ino, VolumeFile file, VolumeFile.State state, VolumeFile.Range bytes, boolean named)
+            throws FsException {
+        if (file.state().version() != state.version()) {
+            return Result.of(Outcome.CHANGED);
+        }
+        String what = "bytes %d to %d on the data device are not those that were archived at this version"
+                .formatted(bytes.from(), bytes.to() - 1);
+        if (named) {
+            log.problem(volume.name(ino) + ": " + what + "; it gets the archived ones");
+            return null;
+        }
+        return refuse(
+                ino,
+                what + ", as after a power failure or damage: to keep them, copy the file; to get the archived ones,"
+                        + " name it to 'scoutfs archive release'",
+                true);
+    }
+
+    private void remember(long ino, List<ArchiveRecord> records) {
+        if (refused.size() < MAX_REFUSED) {
+            refused.put(ino, new Refusal(records, clock.nanoTime()));
+        }
+    }
+
+    /** @param report false if the store has a note of it */
+    private Result refuse(long ino, String why, boolean report) {
+        String name = volume.name(ino);
+        log.count(AgentCount.RELEASES_REFUSED, 1);
+        log.problem(name + " is not released: " + why);
+        if (report) {
+            log.troubles().report(ArchiveTrouble.RELEASING, ino, name + ": " + why);
+        }
+        return Result.of(Outcome.REFUSED);
     }
 }

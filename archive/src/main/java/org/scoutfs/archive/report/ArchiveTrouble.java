@@ -13,7 +13,11 @@ public enum ArchiveTrouble {
     /** The archive does not have contents that were released; programs get EIO. */
     LOST,
     /** Other users can get into the store. Found in the store itself, where an agent may be unable to write. */
-    EXPOSED;
+    EXPOSED,
+    /** Copies or the catalog were found damaged. Noted in the store, by agents and by commands. */
+    DAMAGED,
+    /** Files that are due are not released, for another reason than a damaged copy. */
+    RELEASING;
 
     /** Completes the reason for {@link #EXPOSED}. */
     public static String exposed(String reason) {

@@ -5,18 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.VolumeRestore;
-import org.scoutfs.format.InodeItem;
 import org.scoutfs.libc.NameText;
 
 /**
  * Versions of file contents in stores, as the records of an inode name them. The latest one counts, which may be older
- * than the inode if the file was being changed. A file that was archived after its state was saved has no record of
- * that in the state: its object is looked for, but not in packed stores, which would have to be searched as a whole.
+ * than the inode if the file was being changed.
  */
 public final class StoredVersions implements VolumeRestore.Contents {
     private final List<ArchiveStore> stores;
@@ -27,30 +22,10 @@ public final class StoredVersions implements VolumeRestore.Contents {
 
     @Override
     public @Nullable Version of(long ino, CatalogInode inode) throws IOException {
-        InodeItem item = inode.item();
         ArchiveRecord latest = latest(ino, inode);
-        if (item.size() != 0 && (latest == null || latest.object().version() != item.dataVersion())) {
-            for (ArchiveStore store : stores) {
-                if (!store.isPacked() && has(store, ino, item)) {
-                    return new Version(item.size(), item.dataVersion(), item.mtime());
-                }
-            }
-        }
         return latest == null
                 ? null
                 : new Version(latest.size(), latest.object().version(), latest.mtime());
-    }
-
-    private static boolean has(ArchiveStore store, long ino, InodeItem item) throws IOException {
-        Place found = store.find(ino, item.dataVersion());
-        if (found == null) {
-            return false;
-        }
-        try (StoredObject object = store.open(found)) {
-            return object.size() == item.size();
-        } catch (DamagedObjectException e) {
-            return false;
-        }
     }
 
     /** Null if no store has anything of it, or if it was empty: what it held before then does not come back. */

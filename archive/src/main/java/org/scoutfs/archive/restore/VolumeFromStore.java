@@ -8,8 +8,8 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.StageAll;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -95,7 +95,11 @@ public final class VolumeFromStore {
                                 : "%,d of %,d inodes restored".formatted(done, all)),
                 made -> {
                     if (stage) {
-                        long lost = new StageAll(made, new Sources(stores), host.clock(), log).run();
+                        long lost;
+                        try (BulkStage all = new BulkStage(made, new Sources(made, stores, false), host, log)) {
+                            all.addAll();
+                            lost = all.finish();
+                        }
                         log.plain("brought back %,d files, %s; the stores lack %,d"
                                 .formatted(
                                         log.get(AgentCount.FILES_STAGED),

@@ -3,45 +3,42 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
-import org.scoutfs.format.OfflineVersion;
-import org.scoutfs.format.Timespec;
 
 /**
- * Finds the object that holds the contents of the offline blocks of a file, in the fastest store that works. Nothing
- * changes what an offline block holds, so that is the object of the version at which it was released
- * ({@link #released}):
+ * Finds the object that holds the contents of the offline blocks of a file, in the fastest store that works. It is
+ * always found by the digest in one of the file's own records: number and version alone come again with other contents.
  *
  * <ol>
- *   <li>that of the record, if it is of that version;
- *   <li>else the object with the same contents as that of another store whose record is of that version;
- *   <li>else, if no record is, the latest object of that version in the store: another agent wrote its record over a
- *       newer one;
- *   <li>else that of the record, if the file has only grown since by fallocate, on a mount that keeps no
- *       {@link OfflineVersion}: later version, larger, same time of modification.
+ *   <li>The record of the store, if it is of the version at which the blocks were released;
+ *   <li>else the object with the digest of such a record of another store, where objects are named by digests;
+ *   <li>else the record, if the file {@linkplain OfflineContents#grewSince has only grown}.
  * </ol>
  *
- * <p>All threads.
+ * <p>A copy that turns out damaged is noted in its store, also if another store has a sound one. All threads.
  */
 public final class Sources {
-    private final List<StoreSpeed> stores;
+    private final Volume volume;
+    private final List<ArchiveStore> stores;
+    private final List<StoreSpeed> speeds;
     private final boolean acceptsOlder;
-
-    /** What a file was when its offline blocks were released. */
-    public record Released(long version, long size, Timespec mtime) {}
 
     /** An object, the store that it comes from, and the version of the file that it holds. */
     public record Source(StoreSpeed from, StoredObject object, long version) implements AutoCloseable {
@@ -51,114 +48,115 @@ public final class Sources {
         }
     }
 
-    public Sources(List<ArchiveStore> stores) {
-        this(stores, false);
-    }
-
-    /** @param acceptsOlder an administrator vouches that offline blocks are of the last version that was archived */
-    public Sources(List<ArchiveStore> stores, boolean acceptsOlder) {
-        this.stores = stores.stream().map(StoreSpeed::new).toList();
+    /**
+     * @param acceptsOlder an administrator vouches that offline blocks without a record are those of an object with
+     *     their number and version, or else of the last version that was archived
+     */
+    public Sources(Volume volume, List<ArchiveStore> stores, boolean acceptsOlder) {
+        this.volume = volume;
+        this.stores = List.copyOf(stores);
+        this.speeds = stores.stream().map(StoreSpeed::new).toList();
         this.acceptsOlder = acceptsOlder;
     }
 
-    /** The present version, unless the file has changed while blocks were offline. */
-    public Released released(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
-        Released present = new Released(state.version(), state.size(), state.mtime());
-        Released archived = null;
-        for (StoreSpeed store : stores) {
-            ArchiveRecord record = ArchiveRecord.of(ino, file, store.store());
-            if (record == null) {
-                continue;
-            }
-            long version = record.object().version();
-            if (version == state.version()) {
-                return present;
-            }
-            if (isBefore(version, state.version()) && (archived == null || isBefore(archived.version(), version))) {
-                archived = new Released(version, record.size(), record.mtime());
+    /** Which contents the offline blocks of a file have. */
+    public OfflineContents released(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
+        OfflineContents released = OfflineContents.of(ino, file, state, stores);
+        OfflineContents archived = acceptsOlder ? OfflineContents.lastArchived(ino, file, state, stores) : null;
+        if (archived == null || archived.version() == released.version()) {
+            return released;
+        }
+        for (ArchiveStore store : stores) {
+            if (store.search(ino, released.version()) != null) {
+                return released;
             }
         }
-        if (acceptsOlder && archived != null) {
-            return archived;
-        }
-        OfflineVersion noted = OfflineVersion.parse(file.record(OfflineVersion.NAME));
-        if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
-            return present;
-        }
-        // A later version was archived, so it was online. The kernel module has released it and left the attribute.
-        return archived != null && isBefore(noted.version(), archived.version())
-                ? archived
-                : new Released(noted.version(), noted.size(), noted.mtime());
+        return archived;
     }
 
-    /** By the record of one store alone. */
-    public static Released released(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
-            throws FsException {
-        return new Sources(List.of(store)).released(ino, file, state);
+    /** Whether some store has a record of all that a file holds. */
+    public boolean cover(long ino, VolumeFile file, VolumeFile.State state) throws FsException {
+        for (ArchiveStore store : stores) {
+            ArchiveRecord record = ArchiveRecord.of(ino, file, store);
+            if (record != null && record.covers(state)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private static boolean isBefore(long version, long other) {
-        return Long.compareUnsigned(version, other) < 0;
+    /** A file was staged: it is not to be released again soon. */
+    void used(long ino, long seconds) {
+        stores.forEach(store -> store.uses().add(ino, seconds));
     }
 
     /** Whether there is a store besides some. */
     boolean hasOthers(Set<StoreSpeed> than) {
-        return !than.containsAll(stores);
+        return !than.containsAll(speeds);
     }
 
     /**
      * Opens the object in the best store.
      *
-     * @param not stores in which it is known to be damaged
+     * @param not stores that have failed
      * @throws DamagedObjectException if no store has it
-     * @throws ColdObjectException if it has to be brought back first, and no other store has it now
+     * @throws ColdObjectException if no store has it warm; one restore is ordered then
      * @throws IOException if a store that may have it does not answer
      */
-    public Source open(long ino, VolumeFile file, Released state, Set<StoreSpeed> not) throws IOException, FsException {
-        List<StoreSpeed> order = new ArrayList<>(stores);
+    Source open(long ino, VolumeFile file, OfflineContents contents, Set<StoreSpeed> not)
+            throws IOException, FsException {
+        List<StoreSpeed> order = new ArrayList<>(speeds);
         order.removeAll(not);
-        order.sort(Comparator.comparingLong(StoreSpeed::expectedNanos));
-        Predicate<ObjectName> contents = contents(ino, file, state);
+        Map<StoreSpeed, Long> expected = new HashMap<>();
+        order.forEach(store -> expected.put(store, store.expectedNanos()));
+        order.sort(Comparator.comparing(expected::get));
         @Nullable IOException why = null;
+        Map<ArchiveStore, ColdObjectException> cold = new LinkedHashMap<>();
         for (StoreSpeed store : order) {
             try {
-                Place place = find(ino, file, state, store.store(), contents);
+                Place place = find(ino, file, contents, store.store());
                 return new Source(store, store.store().open(place), place.name().version());
+            } catch (ColdObjectException e) {
+                cold.put(store.store(), e);
             } catch (IOException e) {
                 why = why == null ? e : moreHopeful(why, e);
-                if (!(e instanceof DamagedObjectException)) {
-                    store.failed();
-                }
+                failed(ino, file, contents, store, e);
+            }
+        }
+        // in the order of the command line, so that each attempt orders the same restore
+        for (ArchiveStore store : stores) {
+            ColdObjectException object = cold.get(store);
+            if (object != null) {
+                store.storage().orderRestore(object.name());
+                throw object;
             }
         }
         throw why == null ? new DamagedObjectException("no store has a sound copy") : why;
     }
 
-    /** As {@link #open(long, VolumeFile, Released, Set)}, in all stores but one. */
-    public Source openElsewhere(long ino, VolumeFile file, Released state, ArchiveStore not)
+    /** As {@link #open(long, VolumeFile, OfflineContents, Set)}, in all stores but one. */
+    public Source openElsewhere(long ino, VolumeFile file, OfflineContents contents, ArchiveStore not)
             throws IOException, FsException {
         return open(
                 ino,
                 file,
-                state,
-                stores.stream().filter(store -> store.store() == not).collect(Collectors.toSet()));
+                contents,
+                speeds.stream().filter(store -> store.store() == not).collect(Collectors.toSet()));
     }
 
-    /**
-     * Says which objects have the contents that were released. The number of its version alone does not: after a loss
-     * of power it comes again.
-     */
-    private Predicate<ObjectName> contents(long ino, VolumeFile file, Released state) throws FsException {
-        for (StoreSpeed store : stores) {
-            ArchiveRecord record = ArchiveRecord.of(ino, file, store.store());
-            if (record != null && record.object().version() == state.version()) {
-                return record.object()::equals;
-            }
+    /** A store has failed to give contents. */
+    void failed(long ino, VolumeFile file, OfflineContents contents, StoreSpeed store, IOException why)
+            throws FsException {
+        if (!(why instanceof DamagedObjectException)) {
+            store.failed();
         }
-        return _ -> true;
+        ArchiveRecord record = ArchiveRecord.of(ino, file, store.store());
+        if (record != null && record.version() == contents.version()) {
+            DamagedCopies.note(volume, store.store(), record, why);
+        }
     }
 
-    /** Who waits is told of what may still end well. */
+    /** The failure that may still end well, and so lets programs go on waiting. */
     static IOException moreHopeful(IOException one, IOException other) {
         if (one instanceof DamagedObjectException && other instanceof DamagedObjectException) {
             return new DamagedObjectException(one.getMessage() + "; " + other.getMessage());
@@ -167,44 +165,35 @@ public final class Sources {
     }
 
     /**
-     * Of one store alone.
+     * Where one store has some contents of a file.
      *
-     * @throws DamagedObjectException if the store does not have it
-     * @throws IOException if the store does not answer
+     * @throws DamagedObjectException if no record says
      */
-    public static StoredObject open(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store)
-            throws IOException, FsException {
-        return store.open(find(ino, file, released(ino, file, state, store), store, _ -> true));
-    }
-
-    private static Place find(
-            long ino, VolumeFile file, Released state, ArchiveStore store, Predicate<ObjectName> contents)
+    public Place find(long ino, VolumeFile file, OfflineContents contents, ArchiveStore store)
             throws IOException, FsException {
         ArchiveRecord record = ArchiveRecord.of(ino, file, store);
-        if (record != null && record.object().version() == state.version()) {
+        if (record != null && record.version() == contents.version()) {
             return record.place();
         }
-        // a packed store would have to be searched as a whole
-        Place found = record == null && store.isPacked() ? null : store.find(ino, state.version(), contents);
-        if (found != null) {
-            return found;
+        for (ArchiveStore other : store.recordName().equals(ArchiveStore.RECORD) ? stores : List.<ArchiveStore>of()) {
+            ArchiveRecord theirs = ArchiveRecord.of(ino, file, other);
+            if (theirs != null && theirs.version() == contents.version()) {
+                return new Place(theirs.object(), null);
+            }
         }
-        if (record != null && grewSince(record, state)) {
+        Place vouched = acceptsOlder ? store.search(ino, contents.version()) : null;
+        if (vouched != null) {
+            return vouched;
+        }
+        if (record != null && contents.grewSince(record)) {
             return record.place();
         }
         throw new DamagedObjectException(
                 record == null
                         ? "it has no record of this store"
-                        : "its record is of version "
-                                + Long.toUnsignedString(record.object().version())
-                                + ", it is at " + Long.toUnsignedString(state.version())
+                        : "its record is of version " + Long.toUnsignedString(record.version()) + ", it is at "
+                                + Long.toUnsignedString(contents.version())
                                 + ": something else released it. If nothing but the agent releases files, 'scoutfs"
                                 + " archive stage --accept-older' stages it");
-    }
-
-    private static boolean grewSince(ArchiveRecord record, Released state) {
-        return isBefore(record.object().version(), state.version())
-                && record.size() < state.size()
-                && record.mtime().equals(state.mtime());
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -17,7 +18,6 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -26,9 +26,16 @@ import org.scoutfs.host.HostClock;
  * <p>It works in slices, so that a few large files do not keep all threads from the small ones.
  */
 final class StageJob {
+    /** No program waits: all of the file is staged, or nothing if it does not fit. */
+    static final long WHOLE = -1;
+
     private static final int BLOCK = 4096;
     private static final long PART = ArchiveStore.PART_BYTES;
     private static final int SLICE_PARTS = 32;
+
+    /** Of a file that would take more than half of the free space, a recall brings so many parts. */
+    private static final int READ_AHEAD_PARTS = 4;
+
     private static final int ROUNDS_MAX = 3;
     /** At one part of a file whose version keeps rising. */
     private static final int MAX_ATTEMPTS = 100;
@@ -37,7 +44,7 @@ final class StageJob {
 
     /** How a slice ended. */
     enum Outcome {
-        /** Nothing of the file is offline that the archive has. */
+        /** Nothing is offline that the archive has, or that is waited for and has room. */
         DONE,
         /** There is more to do. */
         AGAIN,
@@ -49,7 +56,9 @@ final class StageJob {
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
+    private final StageSpace space;
     private final long ino;
+    private final boolean recall;
 
     private volatile long wantedByte;
     private @Nullable StagePlan plan;
@@ -59,25 +68,23 @@ final class StageJob {
     @SuppressWarnings("NullAway.Init")
     private VolumeFile.State current;
 
+    /** Of the parts of the object that are no holes. */
+    private long storedBytes;
+
     private int rounds;
     private @Nullable String damage;
 
-    /** @param wantedByte what is needed first */
-    StageJob(
-            Volume volume,
-            Sources sources,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop,
-            long ino,
-            long wantedByte) {
-        this.volume = volume;
-        this.sources = sources;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+    /** @param wantedByte what a program waits for, or {@link #WHOLE} */
+    StageJob(Staging staging, long ino, long wantedByte) {
+        this.volume = staging.volume;
+        this.sources = staging.sources();
+        this.space = staging.space;
+        this.clock = staging.clock;
+        this.log = staging.log;
+        this.stop = staging.stop;
         this.ino = ino;
         this.wantedByte = wantedByte;
+        this.recall = wantedByte != WHOLE;
     }
 
     long ino() {
@@ -110,7 +117,7 @@ final class StageJob {
                 return Outcome.DONE;
             }
             current = state;
-            Sources.Released released = sources.released(ino, file, state);
+            OfflineContents released = sources.released(ino, file, state);
             try (Sources.Source source = sources.open(ino, file, released, Set.of());
                     Arena arena = Arena.ofConfined()) {
                 return slice(file, released, source, arena);
@@ -118,19 +125,28 @@ final class StageJob {
         }
     }
 
-    private Outcome slice(VolumeFile file, Sources.Released released, Sources.Source source, Arena arena)
+    private Outcome slice(VolumeFile file, OfflineContents released, Sources.Source source, Arena arena)
             throws IOException, FsException {
         StoredObject object = source.object();
         StagePlan parts = plan;
         if (parts == null || plannedVersion != released.version()) {
             parts = new StagePlan(PART);
-            file.offline(0, Math.min(wholeBlocks(object.size()), current.size()))
+            file.offline(0, Math.min(VolumeFile.wholeBlocks(object.size()), current.size()))
                     .forEach(parts::add);
             plan = parts;
             plannedVersion = released.version();
+            storedBytes = object.storedBytes();
         }
         MemorySegment buffer = arena.allocate(Math.min(PART, object.size() + BLOCK & -BLOCK), BLOCK);
-        for (int i = 0; i < SLICE_PARTS; i++) {
+        long needed = Math.min(current.offline() * BLOCK, storedBytes);
+        if (!recall && !space.has(needed)) {
+            throw space.full(needed);
+        }
+        boolean partial = recall && !space.has(2 * needed);
+        if (partial && wantedByte < 0) {
+            return Outcome.DONE;
+        }
+        for (int i = 0; i < (partial ? READ_AHEAD_PARTS : SLICE_PARTS); i++) {
             long wanted = wantedByte;
             wantedByte = -1;
             StagePlan.Parts next = parts.next(wanted);
@@ -140,18 +156,25 @@ final class StageJob {
             if (stop.getAsBoolean()) {
                 return Outcome.STOPPED;
             }
+            long bytes = source.object().nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
+            if (bytes > 0 && !space.take(bytes)) {
+                if (recall && i > 0) {
+                    return Outcome.DONE;
+                }
+                throw space.full(bytes);
+            }
             parts.done(stage(file, released, source, next, buffer));
         }
         if (!parts.isDone()) {
-            return Outcome.AGAIN;
+            return partial ? Outcome.DONE : Outcome.AGAIN;
         }
         if (damage != null) {
             return Outcome.DONE;
         }
-        markUsed(object);
+        sources.used(ino, clock.wallTime().seconds());
         VolumeFile.State now = file.state();
         if (now.offline() > 0 && source.version() == released.version()) {
-            zeroFrom(file, wholeBlocks(object.size()), buffer);
+            zeroFrom(file, VolumeFile.wholeBlocks(object.size()), buffer);
             now = file.state();
         }
         if (now.offline() > 0
@@ -164,7 +187,7 @@ final class StageJob {
     }
 
     /** Blocks that were allocated beyond the end held nothing. A release that was cut short leaves them offline. */
-    private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException {
+    private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException, IOException {
         if (punch(file, from, END_OF_ANY_FILE) || from >= current.size()) {
             return;
         }
@@ -191,7 +214,7 @@ final class StageJob {
     /** The first part of some, or all those that begin them and are one hole in the archive. @return which ones */
     private StagePlan.Parts stage(
             VolumeFile file,
-            Sources.Released released,
+            OfflineContents released,
             Sources.Source source,
             StagePlan.Parts parts,
             MemorySegment buffer)
@@ -211,14 +234,15 @@ final class StageJob {
      * Offline blocks that held nothing but zeros, as those that fallocate gave ahead, become a hole. Not possible for
      * files that are executed or protected from change, and where blocks were half brought back.
      */
-    private boolean punch(VolumeFile file, long from, long to) throws FsException {
+    private boolean punch(VolumeFile file, long from, long to) throws FsException, IOException {
         try {
             // the file may end within its last block
             forEachOffline(
                     file,
                     from,
                     to,
-                    range -> file.punch(current.version(), range.from(), wholeBlocks(range.to()) - range.from()));
+                    range -> file.punch(
+                            current.version(), range.from(), VolumeFile.wholeBlocks(range.to()) - range.from()));
             return true;
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
@@ -231,7 +255,7 @@ final class StageJob {
     /** One damaged part does not keep the others from coming back. */
     private void stagePart(
             VolumeFile file,
-            Sources.Released released,
+            OfflineContents released,
             Sources.Source source,
             StagePlan.Parts part,
             MemorySegment buffer)
@@ -252,17 +276,17 @@ final class StageJob {
             return;
         }
         // if the file has grown since, what follows in this block is zero
-        long whole = wholeBlocks(contents.byteSize());
+        long whole = VolumeFile.wholeBlocks(contents.byteSize());
         buffer.asSlice(contents.byteSize(), whole - contents.byteSize()).fill((byte) 0);
         stageOffline(file, offset, buffer.asSlice(0, whole));
     }
 
     /** From another store if this one does not have the part or does not answer. */
     private MemorySegment read(
-            VolumeFile file, Sources.Released released, Sources.Source source, long part, MemorySegment buffer)
+            VolumeFile file, OfflineContents released, Sources.Source source, long part, MemorySegment buffer)
             throws IOException, FsException {
         try {
-            return read(source, part, buffer);
+            return readFrom(source, file, released, part, buffer);
         } catch (IOException e) {
             IOException why = e;
             Set<StoreSpeed> tried = new HashSet<>(Set.of(source.from()));
@@ -275,7 +299,7 @@ final class StageJob {
                 }
                 tried.add(other.from());
                 try (other) {
-                    return read(other, part, buffer);
+                    return readFrom(other, file, released, part, buffer);
                 } catch (IOException again) {
                     why = Sources.moreHopeful(why, again);
                 }
@@ -284,22 +308,22 @@ final class StageJob {
         }
     }
 
-    private MemorySegment read(Sources.Source source, long part, MemorySegment buffer) throws IOException {
+    private MemorySegment readFrom(
+            Sources.Source source, VolumeFile file, OfflineContents released, long part, MemorySegment buffer)
+            throws IOException, FsException {
         long start = clock.nanoTime();
         try {
             MemorySegment read = source.object().readPart(part, buffer);
             source.from().read(clock.nanoTime() - start);
             return read;
-        } catch (DamagedObjectException e) {
-            throw e;
         } catch (IOException e) {
-            source.from().failed();
+            sources.failed(ino, file, released, source.from(), e);
             throw e;
         }
     }
 
     /** Only what is offline: staging would give blocks to holes. */
-    private void stageOffline(VolumeFile file, long offset, MemorySegment bytes) throws FsException {
+    private void stageOffline(VolumeFile file, long offset, MemorySegment bytes) throws FsException, IOException {
         forEachOffline(file, offset, offset + bytes.byteSize(), range -> {
             long count = Math.min(range.to(), current.size()) - range.from();
             if (count > 0) {
@@ -319,7 +343,7 @@ final class StageJob {
      * Goes on if the file changes in blocks that are online, as it does with each store through a mapping. The ranges
      * are read after the version: so no block is overwritten that another thread has staged and a program has changed.
      */
-    private void forEachOffline(VolumeFile file, long from, long to, Fill fill) throws FsException {
+    private void forEachOffline(VolumeFile file, long from, long to, Fill fill) throws FsException, IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 for (VolumeFile.Range range : file.offline(from, to)) {
@@ -335,18 +359,6 @@ final class StageJob {
                     throw e;
                 }
             }
-        }
-    }
-
-    private static long wholeBlocks(long bytes) {
-        return Math.min(bytes, END_OF_ANY_FILE) + BLOCK - 1 & -BLOCK;
-    }
-
-    private void markUsed(StoredObject object) {
-        try {
-            object.used(clock.wallTime().seconds());
-        } catch (IOException e) {
-            log.problem("the store does not keep times, staged files may be released again soon: " + Reason.of(e));
         }
     }
 }

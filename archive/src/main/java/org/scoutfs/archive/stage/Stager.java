@@ -3,6 +3,7 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -12,11 +13,11 @@ import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.Failures;
 import org.scoutfs.error.Counted;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
@@ -30,13 +31,12 @@ public final class Stager {
     private static final int BLOCK = 4096;
     private static final int LIMIT = 4096;
     private static final int JOBS_MAX = 4096;
-    private static final int CHANGES_MAX = 3;
     private static final long PAUSE_NANOS = 5_000_000_000L;
     /** Between two looks whether an object has come back from cold storage, which takes minutes to hours. */
     private static final long COLD_NANOS = 30_000_000_000L;
 
     private final Volume volume;
-    private final Sources sources;
+    private final Staging staging;
     private final ExecutorService threads;
     private final HostClock clock;
     private final AgentLog log;
@@ -45,24 +45,21 @@ public final class Stager {
     /** Files that the volume did not take, and when to try again. */
     private final Map<Long, Long> later = new ConcurrentHashMap<>();
 
+    /** Files that wait for a restore from cold storage. */
+    private final Set<Long> cold = ConcurrentHashMap.newKeySet();
+
     /** Files that were taken up, and those that are done with. */
     private final AtomicLong turns = new AtomicLong();
 
     private volatile long pausedUntilNanos;
 
-    public Stager(
-            Volume volume,
-            Sources sources,
-            ExecutorService threads,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop) {
-        this.volume = volume;
-        this.sources = sources;
+    public Stager(Staging staging, ExecutorService threads) {
+        this.staging = staging;
+        this.volume = staging.volume;
         this.threads = threads;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+        this.clock = staging.clock;
+        this.log = staging.log;
+        this.stop = staging.stop;
         this.pausedUntilNanos = clock.nanoTime();
     }
 
@@ -97,6 +94,8 @@ public final class Stager {
             if (waiting.isEmpty()) {
                 if (places == 0) {
                     log.troubles().over(ArchiveTrouble.STAGING);
+                    cold.forEach(log.troubles()::coldIsOver);
+                    cold.clear();
                 }
                 return places;
             }
@@ -115,15 +114,20 @@ public final class Stager {
             known.want(offset);
         } else if ((notBefore == null || clock.nanoTime() - notBefore >= 0) && jobs.size() < JOBS_MAX) {
             later.remove(ino);
-            StageJob job = new StageJob(volume, sources, clock, log, stop, ino, offset);
+            StageJob job = new StageJob(staging, ino, offset);
             jobs.put(ino, job);
             turns.incrementAndGet();
-            threads.execute(() -> run(job));
+            if (!goOn(job)) {
+                jobs.remove(ino);
+            }
         }
     }
 
     private void run(StageJob job) {
         boolean more = false;
+        if (cold.remove(job.ino())) {
+            log.troubles().coldIsOver(job.ino());
+        }
         try {
             more = job.slice() == StageJob.Outcome.AGAIN && !stop.getAsBoolean();
             if (!more) {
@@ -134,7 +138,11 @@ public final class Stager {
             fail(job.ino(), String.valueOf(e.getMessage()));
         } catch (ColdObjectException e) {
             log.troubles().over(ArchiveTrouble.STAGING, job.ino());
+            log.troubles().waitsForCold(job.ino(), volume.name(job.ino()));
+            cold.add(job.ino());
             later(job.ino(), COLD_NANOS);
+        } catch (ObjectException e) {
+            putOff(job.ino(), String.valueOf(e.getMessage()));
         } catch (IOException e) {
             pausedUntilNanos = clock.nanoTime() + PAUSE_NANOS;
             putOff(job.ino(), "the store does not answer: " + Reason.of(e));
@@ -182,10 +190,7 @@ public final class Stager {
                     fail(ino, "it was removed");
                 }
             }
-            case ENOSPC, EDQUOT -> {
-                pausedUntilNanos = clock.nanoTime() + PAUSE_NANOS;
-                putOff(ino, "no space on the data device: " + Failures.text(e.errno()));
-            }
+            case ENOSPC, EDQUOT -> putOff(ino, "no space on the data device: " + Failures.line(e));
             default -> putOff(ino, Failures.line(e));
         }
     }
@@ -215,32 +220,5 @@ public final class Stager {
         log.count(AgentCount.STAGES_PUT_OFF, 1);
         log.troubles().report(ArchiveTrouble.STAGING, ino, name + ": " + why);
         log.problem("staging of " + name + " is put off, who waits goes on waiting: " + why);
-    }
-
-    /**
-     * Brings a whole file back on the calling thread.
-     *
-     * @throws DamagedObjectException if the archive does not have all of it
-     * @throws FsException if the volume does not take it; ESTALE if it is gone or changes all the time
-     */
-    public static void stageNow(
-            Volume volume, Sources sources, HostClock clock, AgentLog log, BooleanSupplier stop, long ino)
-            throws IOException, FsException {
-        StageJob job = new StageJob(volume, sources, clock, log, stop, ino, 0);
-        for (int changes = 0; ; ) {
-            try {
-                if (job.slice() != StageJob.Outcome.AGAIN) {
-                    break;
-                }
-            } catch (FsException e) {
-                if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > CHANGES_MAX) {
-                    throw e;
-                }
-            }
-        }
-        String damage = job.damage();
-        if (damage != null) {
-            throw new DamagedObjectException(damage);
-        }
     }
 }

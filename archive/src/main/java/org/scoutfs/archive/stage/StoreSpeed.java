@@ -6,7 +6,7 @@ import org.scoutfs.archive.store.ArchiveStore;
  * How fast contents come from a store: the mean time of the latest reads. A store that fails counts as slow, until
  * others have been chosen for a while. All threads; a measurement that is lost does no harm.
  */
-final class StoreSpeed {
+public final class StoreSpeed {
     private static final long FAILED_NANOS = 60_000_000_000L;
     /** Each choice of another store makes this one look faster, so that it is tried again now and then. */
     private static final int FORGETTING = 64;

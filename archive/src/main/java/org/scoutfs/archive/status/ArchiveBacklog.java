@@ -1,21 +1,28 @@
 package org.scoutfs.archive.status;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.scoutfs.archive.copy.Archiver;
-import org.scoutfs.archive.copy.FileArchiver;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.fs.Modes;
 import org.scoutfs.host.Host;
-import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
  * What a store still lacks of its volume: files that have changed since the agent was there, and those that it could
@@ -53,8 +60,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
      */
     public static ArchiveBacklog of(String name, Map<Long, String> mountPoints) throws FsException, IOException {
         try (Host host = Host.system();
-                ArchiveStore store = ArchiveStore.open(
-                        Storages.open(name, host), host.random().nextLong())) {
+                ArchiveStore store = Storages.openControl(name, host)) {
             String path = mountPoints.get(store.fsid());
             if (path == null) {
                 throw new FsException(
@@ -63,37 +69,77 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                                 .formatted(name, store.fsid()));
             }
             try (Volume volume = new MountedVolume(path)) {
-                return of(volume, store.position());
+                return of(volume, store);
             }
         }
+    }
+
+    /** Of a store of a volume. No files and not {@link #more} only if nothing that was committed is missing. */
+    public static ArchiveBacklog of(Volume volume, ArchiveStore store) throws FsException, IOException {
+        long stable = volume.stableSeq();
+        ArchiveBacklog listed = of(volume, History.position(volume, store));
+        return listed.files > 0 || listed.more ? listed : unlisted(volume, store, stable);
     }
 
     static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
         Part again = Part.of(volume, List.copyOf(position.again()));
         List<Long> inos = changed(volume, position);
         Part changed = Part.of(volume, inos);
+        long files =
+                again.files + changed.files + position.left() - position.again().size();
         return new ArchiveBacklog(
                 volume.fsid(),
-                again.files + changed.files,
+                files,
                 again.bytes + changed.bytes,
                 again.files == 0 || changed.files == 0
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
-                inos.size() >= MOST);
+                inos.size() >= MOST
+                        || files == 0 && Math.max(inos.size(), position.again().size()) > LOOKS);
     }
 
     private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
         List<Long> inos = new ArrayList<>();
-        SeqEntry next = Archiver.after(position);
-        while (inos.size() < MOST) {
-            List<SeqEntry> some = volume.changed(next, BATCH);
-            if (some.isEmpty()) {
-                break;
-            }
-            some.forEach(entry -> inos.add(entry.ino()));
-            next = new SeqEntry(some.getLast().seq(), some.getLast().ino() + 1);
+        ChangeIndex index = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), BATCH);
+        while (inos.size() < MOST && inos.addAll(index.nextInos())) {
+            // up to the end, or the limit
         }
         return inos;
+    }
+
+    /** What was committed and is not in the index yet, which ends before the oldest open transaction of any mount. */
+    private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq)
+            throws FsException, IOException {
+        Map<Long, InodeItem> found = new HashMap<>();
+        try (CommittedChanges changes = volume.changes()) {
+            if (changes != null) {
+                changes.read(stableSeq, record -> {
+                    if (record.kind() == CatalogRecord.Kind.INODE && found.size() < MOST) {
+                        CatalogInode inode = CatalogInode.decode(record.value());
+                        InodeItem item = inode.item();
+                        ArchiveRecord archived = ArchiveRecord.of(record.ino(), inode, store);
+                        if (Modes.isRegular(item.mode())
+                                && item.size() > 0
+                                && item.nlink() > 0
+                                && (archived == null || !archived.covers(item))) {
+                            found.put(record.ino(), item);
+                        }
+                    }
+                });
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while the last changes were read");
+        }
+        return new ArchiveBacklog(
+                volume.fsid(),
+                found.size(),
+                found.values().stream().mapToLong(InodeItem::size).sum(),
+                found.values().stream()
+                        .mapToLong(item -> item.ctime().seconds())
+                        .min()
+                        .orElse(0),
+                found.size() >= MOST);
     }
 
     private record Part(long files, long bytes, long oldest) {
@@ -114,7 +160,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                         oldest = Math.min(oldest, state.ctime().seconds());
                     }
                 } catch (FsException e) {
-                    if (!FileArchiver.isGone(e)) {
+                    if (!Volume.isGone(e)) {
                         throw e;
                     }
                 }

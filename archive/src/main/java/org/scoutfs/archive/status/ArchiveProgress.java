@@ -1,16 +1,19 @@
 package org.scoutfs.archive.status;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
 
 /**
  * Whether an agent archives into a store, and what is in its way. Asked of the store alone, so it can be had while its
@@ -26,10 +29,10 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> troubles,
         @Nullable Cold cold) {
     /**
-     * An agent tells of itself every ten seconds. One that has died would complain for ever; one that was to end may,
+     * An agent reports at least every four minutes. One that has died would complain for ever; one that was to end may,
      * until it is run again.
      */
-    private static final long FRESH_SECONDS = 300;
+    private static final long FRESH_SECONDS = 600;
 
     public ArchiveProgress(long fsid, Agent agent) {
         this(fsid, agent, Map.of());
@@ -80,28 +83,21 @@ public record ArchiveProgress(
      */
     public static ArchiveProgress of(String name) throws IOException {
         try (Host host = Host.system();
-                ArchiveStore store = ArchiveStore.open(
-                        Storages.open(name, host), host.random().nextLong())) {
-            List<Map<String, String>> told = new ArrayList<>();
-            for (ArchiveStore.AgentStatus status : store.statuses()) {
-                told.add(lines(status.text()));
-            }
-            Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(told) ? Agent.DONE : Agent.MISSING;
-            return new ArchiveProgress(
-                    store.fsid(),
-                    agent,
-                    troubles(store, told, host.clock().wallTime().seconds()),
-                    Cold.of(told, host.clock().wallTime().seconds()));
+                ArchiveStore store = Storages.openControl(name, host)) {
+            return of(store, host.clock());
         }
     }
 
-    private static Map<String, String> lines(String status) {
-        Map<String, String> values = new HashMap<>();
-        status.lines().forEach(line -> {
-            String[] words = line.split(" ", 2);
-            values.put(words[0], words[words.length - 1]);
-        });
-        return values;
+    public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
+        List<Map<String, String>> told = store.statuses().list().stream()
+                .map(AgentStatuses.Status::values)
+                .toList();
+        Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(told) ? Agent.DONE : Agent.MISSING;
+        return new ArchiveProgress(
+                store.fsid(),
+                agent,
+                troubles(store, told, clock.wallTime().seconds()),
+                Cold.of(told, clock.wallTime().seconds()));
     }
 
     /** An agent that cannot write into the store cannot tell either: so a full one is seen here as well. */
@@ -110,6 +106,11 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
         if (store.storage().isFull()) {
             found.put(ArchiveTrouble.STORE, "no space is left in it");
+        }
+        SortedSet<Long> damaged = store.damage().inos();
+        DamageNotes.Note first = damaged.isEmpty() ? null : store.damage().get(damaged.first());
+        if (first != null) {
+            found.put(ArchiveTrouble.DAMAGED, AgentTroubles.summary(first.text(), damaged.size(), "file"));
         }
         String exposure = store.exposure();
         if (!exposure.isEmpty()) {

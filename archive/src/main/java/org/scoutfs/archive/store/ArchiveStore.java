@@ -1,141 +1,93 @@
 package org.scoutfs.archive.store;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.Leftovers;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.PrivateFiles;
-import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.common.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**
  * An archive that carries the mark of a volume. Any number of agents, on any hosts, may have it open; all threads.
  *
  * <p>A place without the mark is refused: it may be the empty directory of a store that is not mounted, and then
- * nothing would seem to be archived and everything lost.
+ * nothing would seem to be archived and everything lost. So an {@link ObjectException} leaves this class only after the
+ * mark was read again.
  */
 public final class ArchiveStore implements AutoCloseable {
     /** All parts of an object but the last have this many bytes. */
     public static final int PART_BYTES = 4 << 20;
 
-    /**
-     * From so many bytes of holes on an object leaves them out. Below, the digests of holes are not worth that agents
-     * before {@link StoreMark#SPARSE} can no longer use the store, and that contents cannot be had without this
-     * program.
-     */
-    static final long SPARSE_FROM_BYTES = 256L << 30;
+    /** The latest version of stores. */
+    public static final int VERSION = StoreMark.CURRENT;
 
-    /** In stores of version 1 and 2. Those of version 3 add their id, so that a file can be in several. */
+    /** In stores of version 1 and 2. Later ones add their id, so that a file can be in several. */
     public static final String RECORD = "scoutfs.hide.archive";
 
-    private static final String MARK = "store";
     private static final String POSITION = "position";
     private static final String LOCK = "lock";
-    private static final String STATUS = "status/";
 
     private final ObjectStorage storage;
     private final String process;
     private final AtomicLong numbers = new AtomicLong();
+    private final Layout layout;
+    private final MovedObjects moved;
     private final RecentUses uses;
-    private final PackedObjects packed;
+    private final AgentStatuses statuses;
+    private final DamageNotes damage;
     private volatile StoreMark mark;
-    /** Of stores of version 1 and 2; else null. */
-    private final @Nullable Path root;
 
-    private final @Nullable FileObjects files;
+    /** Opens the place that a mark names for the contents. */
+    @FunctionalInterface
+    public interface Places {
+        ObjectStorage open(String name) throws IOException;
+    }
 
-    private ArchiveStore(ObjectStorage storage, StoreMark mark, @Nullable Path root, String process) {
+    private ArchiveStore(ObjectStorage storage, StoreMark mark, String process) {
         this.storage = storage;
         this.mark = mark;
         this.process = process;
+        this.moved = new MovedObjects(storage);
         this.uses = new RecentUses(storage);
-        this.packed = new PackedObjects(storage, uses);
-        this.root = mark.version() == StoreMark.PACKED ? null : root;
-        this.files = this.root == null ? null : new FileObjects(this.root);
+        this.statuses = new AgentStatuses(storage, uses);
+        this.damage = new DamageNotes(storage);
+        Path root = storage.directory();
+        this.layout = mark.version() < StoreMark.PACKED && root != null
+                ? new FileLayout(storage, root, process, () -> raiseVersion(StoreMark.SPARSE))
+                : new PackedLayout(storage, mark.id(), this::unique, moved);
     }
 
-    /**
-     * Makes an empty or missing directory the store of a volume, with a file for each object.
-     *
-     * @param id random
-     */
-    public static void create(Path root, long id, long fsid) throws IOException {
-        prepare(root);
-        PrivateFiles.createDirectories(root.resolve("objects"));
-        PrivateFiles.createDirectories(root.resolve("status"));
-        write(new DirectoryStorage(root, id), new StoreMark(StoreMark.FULL, id, fsid));
-    }
-
-    /** As {@link #create(Path, long, long)}, with packed small files. */
-    public static void createPacked(Path root, long id, long fsid) throws IOException {
-        prepare(root);
-        write(new DirectoryStorage(root, id), new StoreMark(StoreMark.PACKED, id, fsid));
-    }
-
-    private static void prepare(Path root) throws IOException {
-        Path parent = root.toAbsolutePath().getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
-        }
-        PrivateFiles.createDirectories(root);
-        if (Files.exists(root.resolve(MARK))) {
-            throw new PlaceInUseException(NameText.of(root) + " is an archive store already");
-        }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
-            for (Path entry : entries) {
-                if (!entry.endsWith("lost+found")) {
-                    throw new PlaceInUseException(NameText.of(root) + " holds " + NameText.of(entry.getFileName())
-                            + "; a new store needs an empty directory");
-                }
-            }
-        }
-        try {
-            StoreAccess.restrict(root);
-        } catch (IOException e) {
-            // some file systems have no modes; exposure() reports it
-        }
-        DirectoryStorage.prepare(root);
-    }
-
-    /** Makes an empty storage the store of a volume, with packed small files. */
-    public static void createPacked(ObjectStorage storage, long id, long fsid) throws IOException {
-        storage.forEach("", object -> {
-            throw new PlaceInUseException(
-                    object.name().equals(MARK)
-                            ? storage.location() + " is an archive store already"
-                            : storage.location() + " holds " + object.name() + "; a new store needs an empty place");
-        });
-        write(storage, new StoreMark(StoreMark.PACKED, id, fsid));
-    }
-
-    private static void write(ObjectStorage storage, StoreMark mark) throws IOException {
-        storage.put(MARK, mark.text().getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** @param process random, of this process: names its temporary files */
+    /** @param process random, of this process: part of the names that it gives */
     public static ArchiveStore open(Path root, long process) throws IOException {
         return open(new DirectoryStorage(root, process), process);
     }
 
-    /**
-     * As {@link #open(Path, long)}, in any storage.
-     *
-     * @param storage is closed with the store
-     */
+    /** As {@link #open(ObjectStorage, Places, long)}, if the contents are in the storage or in a directory. */
     public static ArchiveStore open(ObjectStorage storage, long process) throws IOException {
-        return new ArchiveStore(storage, StoreMark.read(storage), storage.directory(), Long.toHexString(process));
+        return open(storage, name -> new DirectoryStorage(NameText.path(name), process), process);
+    }
+
+    /** @param storage is closed with the store */
+    public static ArchiveStore open(ObjectStorage storage, Places places, long process) throws IOException {
+        StoreMark mark = StoreMark.read(storage);
+        ObjectStorage whole =
+                mark.contents().isEmpty() ? storage : new SplitStorage(storage, places.open(mark.contents()));
+        return new ArchiveStore(whole, mark, Long.toHexString(process));
+    }
+
+    /** For questions about a store: contents that are in another place cannot be reached. */
+    public static ArchiveStore openControl(ObjectStorage storage, long process) throws IOException {
+        return new ArchiveStore(storage, StoreMark.read(storage), Long.toHexString(process));
     }
 
     public long id() {
@@ -145,6 +97,10 @@ public final class ArchiveStore implements AutoCloseable {
     /** The volume that it belongs to. */
     public long fsid() {
         return mark.fsid();
+    }
+
+    public int version() {
+        return mark.version();
     }
 
     /** As the user names it; for messages. */
@@ -159,12 +115,12 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** The extended attribute in which files say where they are in this store. */
     public String recordName() {
-        return files == null ? RECORD + "." + HexFormat.of().toHexDigits(mark.id()) : RECORD;
+        return layout.recordName();
     }
 
     /** Whether small files share objects. */
     public boolean isPacked() {
-        return files == null;
+        return mark.packs();
     }
 
     /**
@@ -174,9 +130,31 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void checkPresent() throws IOException {
         StoreMark now = StoreMark.read(storage);
-        if (now.id() != mark.id() || now.fsid() != mark.fsid()) {
+        if (now.id() != mark.id() || now.fsid() != mark.fsid() && !now.readers().contains(mark.fsid())) {
             throw new IOException(location() + " is another store now");
         }
+        if (!mark.contents().isEmpty() && storage.info(mark.contentsMark()) == null) {
+            throw new IOException(mark.contents() + " does not have the contents of the store " + location()
+                    + ", or is not mounted there: it has no '" + mark.contentsMark() + "'");
+        }
+    }
+
+    /** @throws StoreGivenAwayException if it was given to another volume since it was opened */
+    public void checkOwner() throws IOException {
+        StoreMark now = StoreMark.read(storage);
+        if (now.id() != mark.id()) {
+            throw new IOException(location() + " is another store now");
+        }
+        if (now.fsid() != mark.fsid()) {
+            throw new StoreGivenAwayException(location(), now.fsid());
+        }
+    }
+
+    /** The directories that it has on this host. */
+    public List<Path> directories() {
+        return storage instanceof SplitStorage split
+                ? split.directories()
+                : Stream.ofNullable(storage.directory()).toList();
     }
 
     /**
@@ -184,8 +162,7 @@ public final class ArchiveStore implements AutoCloseable {
      * result. Does not depend on the size of the store.
      */
     public void makePrivate() throws IOException {
-        Path directory = storage.directory();
-        if (directory != null) {
+        for (Path directory : directories()) {
             checkPresent();
             StoreAccess.restrict(directory);
         }
@@ -193,163 +170,161 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Why other users of this host can get into the store; empty if they cannot, and for buckets. */
     public String exposure() throws IOException {
-        Path directory = storage.directory();
-        return directory == null ? "" : StoreAccess.exposure(directory);
-    }
-
-    private FileObjects files() {
-        if (files == null) {
-            throw new IllegalStateException(location() + " has no files of its own for objects");
+        for (Path directory : directories()) {
+            String why = StoreAccess.exposure(directory);
+            if (!why.isEmpty()) {
+                return why;
+            }
         }
-        return files;
+        return "";
     }
 
-    /** Where an object is or would be, in a store with a file for each. */
-    public Path path(ObjectName name) {
-        return files().path(name);
+    private String unique() {
+        return process + "." + numbers.incrementAndGet();
     }
 
-    /** Begins an object of its own for a file. */
+    /** Begins an object of its own for a file. It never replaces other contents. */
     public ObjectWriter write(FileVersion file) throws IOException {
-        if (files != null) {
-            Form form = file.holeBytes() < SPARSE_FROM_BYTES ? Form.FULL : Form.SPARSE;
-            return new ObjectWriter(file, form, files.create(temporaryObject()), this::allowSparse);
+        return layout.write(file);
+    }
+
+    /**
+     * Whether the place of the contents takes an object of the size of a small file. If it does, a larger one that it
+     * has refused is no reason to stop.
+     */
+    public boolean takesObjects() {
+        String probe = LargeName.PREFIX + "probe";
+        try {
+            checkPresent();
+            storage.put(probe, new byte[PackWriter.FILE_BYTES]);
+            storage.delete(List.of(probe));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
-        Form form = file.holeBytes() < PART_BYTES ? Form.FULL : Form.SPARSE;
-        return new ObjectWriter(file, form, packed.create(file), () -> {});
     }
 
     /** Begins an object for many small files, in a packed store. */
     public PackWriter newPack(long nowSeconds) throws IOException {
-        String name = String.format(
-                Locale.ROOT,
-                "%s%05x/%08x-%s.%d",
-                PackWriter.PREFIX,
-                nowSeconds >>> 16,
-                nowSeconds,
-                process,
-                numbers.incrementAndGet());
-        return new PackWriter(name, storage.create(name, PackWriter.MOST_BYTES));
+        return new PackWriter(
+                storage,
+                String.format(
+                        Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, unique()));
     }
 
-    /**
-     * From here on agents that do not know sparse objects refuse the store, instead of taking such an object for
-     * damaged.
-     */
-    private synchronized void allowSparse() throws IOException {
-        if (mark.version() < StoreMark.SPARSE) {
-            StoreMark next = StoreMark.read(storage).withVersion(StoreMark.SPARSE);
-            write(storage, next);
-            mark = next;
+    /** From here on agents that do not know that version refuse the store, instead of taking objects for damaged. */
+    public synchronized void raiseVersion(int version) throws IOException {
+        assert version < StoreMark.PACKED == mark.version() < StoreMark.PACKED : "version " + version + " of " + mark;
+        if (mark.version() < version) {
+            change(StoreMark.read(storage).withVersion(version));
         }
     }
 
-    /**
-     * Makes it the store of another volume, that was made of its catalog: agents of the former one refuse it, and the
-     * changes of this one count from 0.
-     */
+    private void change(StoreMark next) throws IOException {
+        next.write(storage);
+        mark = next;
+    }
+
+    /** Makes it the store of another volume, whose changes count from 0. The former one may still stage from it. */
     public synchronized void giveTo(long fsid) throws IOException {
         storage.delete(List.of(POSITION));
-        StoreMark next = new StoreMark(mark.version(), mark.id(), fsid);
-        write(storage, next);
-        mark = next;
+        StoreMark now = StoreMark.read(storage);
+        change(now.withReader(now.fsid()).withOwner(fsid));
     }
 
-    /** Lets another volume bring files back from it. */
+    /** Lets another volume stage files from it. */
     public synchronized void lendTo(long fsid) throws IOException {
-        // an agent may have written it since
-        StoreMark next = StoreMark.read(storage).withReader(fsid);
-        write(storage, next);
-        mark = next;
+        change(StoreMark.read(storage).withReader(fsid));
     }
 
-    /** Whether a volume may bring files back from it, though it belongs to another one. */
+    /** Whether a volume may stage files from it, though it belongs to another one. */
     public boolean isReadBy(long fsid) {
         return mark.readers().contains(fsid);
-    }
-
-    private Path temporaryObject() {
-        return temporaryFolder().resolve(Leftovers.prefix() + process + ".o" + numbers.incrementAndGet());
-    }
-
-    private Path temporaryFolder() {
-        return Objects.requireNonNull(root).resolve("tmp");
-    }
-
-    /**
-     * Removes what agents that were killed had begun to write. Only for who has the lock of {@link #tryLock}.
-     *
-     * @return bytes that were freed
-     */
-    public long removeLeftovers() throws IOException {
-        return storage.removeLeftovers();
     }
 
     /**
      * Opens an object and verifies its table.
      *
-     * @throws DamagedObjectException if it is missing or damaged
+     * @throws ObjectException if it is missing, damaged, unreadable or cold; so may reads of it
      * @throws IOException if the store does not answer
      */
     public StoredObject open(Place place) throws IOException {
-        try {
-            Place.Part part = place.in();
-            if (part != null) {
-                return StoredObject.open(packed.open(part, place.name().ino()), place.name());
-            }
-            if (files == null) {
-                throw new DamagedObjectException(
-                        "the record of object " + place.name() + " does not say where it is in " + location());
-            }
-            return StoredObject.open(files.open(place.name()), place.name());
-        } catch (DamagedObjectException e) {
-            checkPresent();
-            throw e;
-        }
+        return open(place, layout::open);
     }
 
-    /** As {@link #open(Place)}, in a store with a file for each object. */
-    public StoredObject open(ObjectName name) throws IOException {
-        return open(new Place(name, null));
+    /** As {@link #open(Place)}, to compare with its checksums: those of a large object come without reading it. */
+    public StoredObject openTable(Place place) throws IOException {
+        return open(place, layout::openTable);
     }
 
-    /**
-     * The latest object of a version of a file; null if there is none. In a packed store all packs are looked through.
-     */
-    public @Nullable Place find(long ino, long version) throws IOException {
-        return find(ino, version, _ -> true);
-    }
-
-    /**
-     * As the other, of objects that are accepted. There can be several of one version: if a host loses power, or a
-     * volume is restored, the numbers of the versions that are lost come again with other contents.
-     */
-    public @Nullable Place find(long ino, long version, Predicate<ObjectName> accepted) throws IOException {
-        if (files == null) {
-            return new PackSearch(storage, accepted).find(ino, version);
-        }
-        ObjectName name = files.find(ino, version, accepted);
-        if (name == null) {
-            checkPresent();
-            return null;
-        }
-        return new Place(name, null);
-    }
-
-    /** All objects, group by group, of a store with a file for each. */
-    public <E extends Exception> void forEachFolder(FolderVisitor<E> visitor) throws IOException, E {
-        files().forEachFolder(visitor);
-    }
-
-    /** Is shown the objects of one folder. */
     @FunctionalInterface
-    public interface FolderVisitor<E extends Exception> {
-        void visit(List<ObjectName> names) throws IOException, E;
+    private interface Opener {
+        ObjectBytes open(Place place) throws IOException;
     }
 
-    /** What writers that have died left behind, in a store with a file for each object. */
-    public List<Path> temporaries() throws IOException {
-        return FileObjects.entries(temporaryFolder());
+    private StoredObject open(Place place, Opener opener) throws IOException {
+        ObjectBytes bytes;
+        try {
+            bytes = opener.open(place);
+        } catch (IOException e) {
+            throw classify(where(place), e);
+        }
+        return StoredObject.open(new CheckedBytes(bytes, this), place.name());
+    }
+
+    /**
+     * The object of the storage that has some contents now. Reads none of them.
+     *
+     * @throws DamagedObjectException if it is missing, has another length than was written, or is cold and has another
+     *     checksum
+     */
+    public ObjectStorage.Info inspect(Place place) throws IOException {
+        try {
+            return layout.inspect(place);
+        } catch (IOException e) {
+            throw classify(where(place), e);
+        }
+    }
+
+    private String where(Place place) {
+        return location() + "/" + place.object();
+    }
+
+    /** A failure with an object is that object's only while the store is there. */
+    IOException classify(String where, IOException failure) throws IOException {
+        if (failure instanceof ColdObjectException) {
+            return failure;
+        }
+        checkPresent();
+        return failure instanceof ObjectException ? failure : new UnreadableObjectException(where, failure);
+    }
+
+    /**
+     * The latest object with the number and version of a file; null if there is none. That is a guess, since both come
+     * again with other contents: only for an administrator who vouches for it. All packs may be searched.
+     */
+    public @Nullable Place search(long ino, long version) throws IOException {
+        Place found = layout.search(ino, version);
+        if (found == null) {
+            checkPresent();
+        }
+        return found;
+    }
+
+    public MovedObjects moved() {
+        return moved;
+    }
+
+    public RecentUses uses() {
+        return uses;
+    }
+
+    public AgentStatuses statuses() {
+        return statuses;
+    }
+
+    public DamageNotes damage() {
+        return damage;
     }
 
     /**
@@ -366,42 +341,17 @@ public final class ArchiveStore implements AutoCloseable {
         return storage.isLocked(LOCK);
     }
 
+    /** {@link StorePosition#START} if it is missing or damaged. */
     public StorePosition position() throws IOException {
-        return StorePosition.read(storage, POSITION);
+        try {
+            return StorePosition.parse(PastedText.decode(storage.get(POSITION)));
+        } catch (NoSuchFileException e) {
+            return StorePosition.START;
+        }
     }
 
     public void savePosition(StorePosition position) throws IOException {
-        storage.put(POSITION, position.text().getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** Replaces what an agent says of itself. */
-    public void saveStatus(String agent, String text) throws IOException {
-        storage.put(STATUS + agent, NameText.encode(text));
-        uses.save(agent);
-    }
-
-    /**
-     * What an agent last said of itself.
-     *
-     * @param agent its name
-     */
-    public record AgentStatus(String agent, String text) {}
-
-    /** What agents last said of themselves, by name. */
-    public List<AgentStatus> statuses() throws IOException {
-        List<AgentStatus> all = new ArrayList<>();
-        storage.forEach(
-                STATUS,
-                object -> all.add(new AgentStatus(
-                        object.name().substring(STATUS.length()), NameText.decode(storage.get(object.name())))));
-        return all;
-    }
-
-    /** Learns when files came back to other mounts. */
-    public void learnUses() throws IOException {
-        if (files == null) {
-            uses.load();
-        }
+        storage.put(POSITION, position.text().getBytes(US_ASCII));
     }
 
     @Override

@@ -6,10 +6,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of the object that a large file has for itself in a packed store:
- * {@code objects/HHH/LLL/INO.VERSION.SIZE.MTIME}. It is the same whenever the same contents are archived, so that an
- * upload goes on where a killed agent ended. A version that was lost with its host may come again with other contents,
- * but not with the same time of modification.
+ * The name of the object that a file has for itself in a store of version 3 or 4:
+ * {@code objects/HHH/LLL/INO.VERSION.SIZE.MTIME}. An upload goes on under it where a killed agent ended. It does not
+ * identify contents: if an object of the name exists, the next one gets a suffix.
  *
  * @param ino unsigned
  * @param version unsigned

@@ -13,12 +13,6 @@ interface ObjectBytes extends AutoCloseable {
     /** Fills the buffer. @return false if the object ends before */
     boolean read(ByteBuffer to, long position) throws IOException;
 
-    /** Unix time at which the object was written or last {@link #used}. */
-    long lastUseSeconds() throws IOException;
-
-    /** Notes that its contents went back to the volume. */
-    void used(long nowSeconds) throws IOException;
-
     @Override
     void close() throws IOException;
 }

@@ -1,15 +1,17 @@
 package org.scoutfs.archive.store;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.format.Timespec;
 
 /**
  * The name of an object: {@code INO.VERSION.DIGEST}, two decimal numbers without a sign and 64 hexadecimal digits.
  *
- * @param ino inode number of the file; the volume never uses it again for another
+ * @param ino inode number of the file; a volume that goes back or is restored uses it again
  * @param version its data version when it was copied
  * @param digest SHA-256 of the object's table, lower case
  */
@@ -48,5 +50,11 @@ public record ObjectName(long ino, long version, String digest) {
     @Override
     public String toString() {
         return prefix(ino, version) + digest;
+    }
+
+    /** Whether these are the contents of a file of at most {@link PackWriter#FILE_BYTES}. */
+    public boolean isOf(MemorySegment contents) {
+        FileVersion file = new FileVersion(ino, version, contents.byteSize(), 0, Timespec.ZERO);
+        return equals(PackWriter.encode(file, contents).name());
     }
 }

@@ -8,8 +8,8 @@ interface ObjectTarget extends AutoCloseable {
     /** Positions ascend; what is left out is zero. */
     void write(ByteBuffer bytes, long position) throws IOException;
 
-    /** The object is complete: makes it durable. */
-    Place finish(ObjectName name) throws IOException;
+    /** The object is complete, and ends with this table: makes it durable. */
+    Place finish(ObjectName name, byte[] table) throws IOException;
 
     @Override
     void close() throws IOException;

@@ -95,8 +95,10 @@ public final class ObjectWriter implements AutoCloseable {
         table.writeBytes(new ObjectFooter(form, size, file.ino(), file.version()).bytes());
         byte[] whole = table.toByteArray();
         target.write(ByteBuffer.wrap(whole), written);
-        return target.finish(new ObjectName(
-                file.ino(), file.version(), Digests.hex(Digests.sha256().digest(whole))));
+        return target.finish(
+                new ObjectName(
+                        file.ino(), file.version(), Digests.hex(Digests.sha256().digest(whole))),
+                whole);
     }
 
     @Override

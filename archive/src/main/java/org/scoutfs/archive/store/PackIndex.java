@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
@@ -57,12 +58,28 @@ public final class PackIndex {
     }
 
     /**
-     * Reads what a pack holds, in the order of its bytes.
+     * Reads what a pack holds, in the order of its bytes: from the copy of its index, else from the pack.
      *
      * @throws DamagedObjectException if it has no sound index
+     * @throws org.scoutfs.archive.storage.ColdObjectException if it is cold and there is no sound copy
      */
     public static List<Place> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
-        byte[] tail = tail(storage, pack, (int) Math.min(pack.bytes(), READ_BYTES));
+        TableCopy copy = TableCopy.read(storage, pack.name());
+        if (copy != null && copy.bytes() == pack.bytes()) {
+            try {
+                return decode(storage, pack, copy.table());
+            } catch (DamagedObjectException e) {
+                // the pack has the same index
+            }
+        }
+        if (pack.cold()) {
+            throw new ColdObjectException(pack.name(), 0, 0);
+        }
+        return decode(storage, pack, tail(storage, pack, (int) Math.min(pack.bytes(), READ_BYTES)));
+    }
+
+    private static List<Place> decode(ObjectStorage storage, ObjectStorage.Info pack, byte[] known) throws IOException {
+        byte[] tail = known;
         ByteBuffer end = tail.length < END_BYTES
                 ? ByteBuffer.allocate(END_BYTES)
                 : ByteBuffer.wrap(tail, tail.length - END_BYTES, END_BYTES)

@@ -2,27 +2,27 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Finds an object of a packed store without the record of its file, which an agent that had been taken for dead can
- * have overwritten with an older one. That hardly ever happens, so nothing is kept for it: the packs are looked
- * through, the latest first.
+ * Finds an object of a packed store by number and version alone, for an administrator who vouches for it. That hardly
+ * ever happens, so nothing is kept for it: the packs are searched, the latest first.
  */
 final class PackSearch {
     private final ObjectStorage storage;
-    private final Predicate<ObjectName> accepted;
+    private final PackedLayout layout;
 
-    PackSearch(ObjectStorage storage, Predicate<ObjectName> accepted) {
+    PackSearch(ObjectStorage storage, PackedLayout layout) {
         this.storage = storage;
-        this.accepted = accepted;
+        this.layout = layout;
     }
 
-    /** The latest one that is accepted. */
+    /** The latest one. */
     @Nullable
     Place find(long ino, long version) throws IOException {
         Place large = findLarge(ino, version);
@@ -32,13 +32,21 @@ final class PackSearch {
         List<ObjectStorage.Info> packs = new ArrayList<>();
         storage.forEach(PackWriter.PREFIX, packs::add);
         for (ObjectStorage.Info pack : packs.reversed()) {
-            for (Place place : PackIndex.read(storage, pack)) {
-                if (place.name().ino() == ino && place.name().version() == version && accepted.test(place.name())) {
+            for (Place place : index(pack)) {
+                if (place.name().ino() == ino && place.name().version() == version) {
                     return place;
                 }
             }
         }
         return null;
+    }
+
+    private List<Place> index(ObjectStorage.Info pack) throws IOException {
+        try {
+            return PackIndex.read(storage, pack);
+        } catch (ObjectException e) {
+            return List.of();
+        }
     }
 
     private @Nullable Place findLarge(long ino, long version) throws IOException {
@@ -50,16 +58,12 @@ final class PackSearch {
             }
             return true;
         });
-        objects.sort(
-                Comparator.comparingLong(ObjectStorage.Info::modifiedSeconds).reversed());
-        for (ObjectStorage.Info object : objects) {
-            Place.Part part = new Place.Part(object.name(), 0, object.bytes());
-            ObjectBytes bytes = new PackedObjects(storage, new RecentUses(storage)).open(part, ino);
-            ObjectName name = StoredObject.name(bytes, ino, version);
-            if (accepted.test(name)) {
-                return new Place(name, part);
-            }
+        if (objects.isEmpty()) {
+            return null;
         }
-        return null;
+        ObjectStorage.Info latest =
+                Collections.max(objects, Comparator.comparingLong(ObjectStorage.Info::modifiedSeconds));
+        Place.Part part = new Place.Part(latest.name(), 0, latest.bytes());
+        return new Place(StoredObject.name(layout.open(part), ino, version), part);
     }
 }

@@ -27,14 +27,16 @@ public final class PackWriter implements AutoCloseable {
 
     static final long MOST_BYTES = FULL_BYTES + 2L * FILE_BYTES + (long) FULL_OBJECTS * PackIndex.ENTRY_BYTES;
 
+    private final ObjectStorage storage;
     private final String name;
     private final ObjectStorage.Upload upload;
     private final List<Place> objects = new ArrayList<>();
     private long written;
 
-    PackWriter(String name, ObjectStorage.Upload upload) {
+    PackWriter(ObjectStorage storage, String name) throws IOException {
+        this.storage = storage;
         this.name = name;
-        this.upload = upload;
+        this.upload = storage.create(name, MOST_BYTES);
     }
 
     /**
@@ -77,8 +79,10 @@ public final class PackWriter implements AutoCloseable {
 
     /** Makes all of it durable. */
     public void finish() throws IOException {
-        upload.write(ByteBuffer.wrap(PackIndex.encode(objects)));
+        byte[] index = PackIndex.encode(objects);
+        upload.write(ByteBuffer.wrap(index));
         upload.finish();
+        new TableCopy(written + index.length, upload.checksum(), index).write(storage, name);
     }
 
     @Override

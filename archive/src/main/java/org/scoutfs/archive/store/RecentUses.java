@@ -1,21 +1,31 @@
 package org.scoutfs.archive.store;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * When files came back from a store whose storage keeps no such times, so that they are not released again soon. Each
- * agent remembers the latest {@link #MOST} of its own, and tells the others through the store: {@code uses/AGENT},
- * lines of an inode number and a Unix time. All threads.
+ * When files were staged, so that they are not released again soon. Each agent remembers the latest {@link #MOST} of
+ * its own, and shares them through the store: {@code uses/AGENT}, lines of an inode number and a Unix time. All
+ * threads.
  */
-final class RecentUses {
+public final class RecentUses {
     static final int MOST = 100_000;
+
+    /** The name under which commands save theirs. */
+    private static final String COMMANDS = "commands";
+
     private static final String FOLDER = "uses/";
+    private static final Pattern LINE = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
 
     private final ObjectStorage storage;
 
@@ -31,7 +41,7 @@ final class RecentUses {
         this.storage = storage;
     }
 
-    synchronized void add(long ino, long seconds) {
+    public synchronized void add(long ino, long seconds) {
         own.remove(ino);
         own.put(ino, seconds);
         if (own.size() > MOST) {
@@ -41,8 +51,42 @@ final class RecentUses {
     }
 
     /** Unix time; 0 if none is known. */
-    synchronized long last(long ino) {
+    public synchronized long last(long ino) {
         return Math.max(own.getOrDefault(ino, 0L), others.getOrDefault(ino, 0L));
+    }
+
+    private synchronized boolean isChanged() {
+        return changed;
+    }
+
+    /** For a command that has staged files and ends. */
+    public void saveOfCommand() throws IOException {
+        if (isChanged()) {
+            merge(List.of(COMMANDS));
+            save(COMMANDS);
+        }
+    }
+
+    /** Keeps the times of former agents under the name of this one. */
+    void takeOver(List<String> former, String agent) throws IOException {
+        merge(former);
+        save(agent);
+        storage.delete(former.stream().map(name -> FOLDER + name).toList());
+    }
+
+    private void merge(List<String> agents) throws IOException {
+        for (String agent : agents) {
+            Map<Long, Long> all = new HashMap<>();
+            read(FOLDER + agent, all);
+            if (!all.isEmpty()) {
+                synchronized (this) {
+                    own.forEach((ino, seconds) -> all.merge(ino, seconds, Math::max));
+                    all.entrySet().stream()
+                            .sorted(Map.Entry.comparingByValue())
+                            .forEach(use -> add(use.getKey(), use.getValue()));
+                }
+            }
+        }
     }
 
     void save(String agent) throws IOException {
@@ -58,7 +102,7 @@ final class RecentUses {
                     .append('\n'));
         }
         try {
-            storage.put(FOLDER + agent, text.toString().getBytes(StandardCharsets.US_ASCII));
+            storage.put(FOLDER + agent, text.toString().getBytes(US_ASCII));
         } catch (IOException e) {
             synchronized (this) {
                 changed = true;
@@ -67,20 +111,26 @@ final class RecentUses {
         }
     }
 
-    /** Learns what other agents have told, and what this one did before it was started. */
-    void load() throws IOException {
-        Map<Long, Long> told = new HashMap<>();
+    /** Reads what other agents have saved, and what this one did before it was started. */
+    public void load() throws IOException {
+        Map<Long, Long> saved = new HashMap<>();
         storage.forEach(FOLDER, object -> {
-            new String(storage.get(object.name()), StandardCharsets.US_ASCII)
-                    .lines()
-                    .forEach(line -> {
-                        String[] words = line.split(" ", -1);
-                        if (words.length == 2 && words[0].matches("\\d{1,20}") && words[1].matches("\\d{1,18}")) {
-                            told.merge(Long.parseUnsignedLong(words[0]), Long.parseLong(words[1]), Math::max);
-                        }
-                    });
+            read(object.name(), saved);
             return true;
         });
-        others = told;
+        others = saved;
+    }
+
+    private void read(String object, Map<Long, Long> into) throws IOException {
+        try {
+            new String(storage.get(object), US_ASCII)
+                    .lines()
+                    .map(LINE::matcher)
+                    .filter(Matcher::matches)
+                    .forEach(line -> into.merge(
+                            Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2)), Math::max));
+        } catch (NoSuchFileException e) {
+            // that agent has staged nothing
+        }
     }
 }

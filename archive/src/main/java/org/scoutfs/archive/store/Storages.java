@@ -37,9 +37,27 @@ public final class Storages {
         }
     }
 
-    /** As the other, with the settings of the environment. */
-    public static ObjectStorage open(String store, Host host) throws IOException {
-        return open(store, new S3Options(), host);
+    /** Opens a store, also one whose contents are in another place. */
+    public static ArchiveStore openStore(String store, S3Options options, Host host) throws IOException {
+        ObjectStorage storage = open(store, options, host);
+        try {
+            return ArchiveStore.open(
+                    storage, name -> open(name, options, host), host.random().nextLong());
+        } catch (IOException e) {
+            storage.close();
+            throw e;
+        }
+    }
+
+    /** As {@link ArchiveStore#openControl}, with the settings of the environment. */
+    public static ArchiveStore openControl(String store, Host host) throws IOException {
+        ObjectStorage storage = open(store, new S3Options(), host);
+        try {
+            return ArchiveStore.openControl(storage, host.random().nextLong());
+        } catch (IOException e) {
+            storage.close();
+            throw e;
+        }
     }
 
     /** How a store is called in messages and labels: directories as paths, so without a slash at the end. */

@@ -17,7 +17,8 @@ import org.scoutfs.libc.NameText;
  * it, so the modes of old objects do not matter and no walk is needed.
  */
 final class StoreAccess {
-    private static final List<String> FOLDERS = List.of("objects", "packs", "catalog", "status", "uses", "tmp");
+    private static final List<String> FOLDERS =
+            List.of("objects", "packs", "catalog", "status", "uses", "tmp", "tables", "moved", "damaged");
 
     private StoreAccess() {}
 
@@ -56,10 +57,11 @@ final class StoreAccess {
 
     /** The owner of what agents have written last. That is not root where a server maps root to another user. */
     private static int writer(Path root) throws IOException {
-        int writer = owner(root.resolve("store"));
+        Path mark = root.resolve(StoreMark.NAME);
+        int writer = owner(Files.exists(mark) ? mark : root.resolve("tmp"));
         Path statuses = root.resolve("status");
         FileTime latest = null;
-        for (Path status : Files.isDirectory(statuses) ? FileObjects.entries(statuses) : List.<Path>of()) {
+        for (Path status : Files.isDirectory(statuses) ? FileLayout.entries(statuses) : List.<Path>of()) {
             try {
                 FileTime time = Files.getLastModifiedTime(status);
                 if (latest == null || time.compareTo(latest) > 0) {

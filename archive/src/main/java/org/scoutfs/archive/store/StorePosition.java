@@ -1,61 +1,76 @@
 package org.scoutfs.archive.store;
 
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.PastedText;
 
 /**
- * How far the change index was followed: everything up to this entry is archived, has changed since, is gone, or is
- * among those to try again.
+ * How far the change index was followed: everything up to this entry is archived, has changed since, is gone, is among
+ * those to try again, or is in the range that was skipped.
  *
  * @param seq unsigned
  * @param ino unsigned
- * @param again inodes that could not be archived
+ * @param again inodes that wait, are being copied, or could not be archived
+ * @param skipped where there are such files for which that list had no room; null if nowhere
  */
-public record StorePosition(long seq, long ino, SortedSet<Long> again) {
-    /** Nothing was looked at yet. */
+public record StorePosition(
+        long seq, long ino, SortedSet<Long> again, @Nullable Skipped skipped) {
+    /** Nothing was seen yet. */
     public static final StorePosition START = new StorePosition(0, 0, new TreeSet<>());
+
+    private static final String SKIPPED = "skipped";
+
+    /** So many files have changes from one seq to another, both included. */
+    public record Skipped(long firstSeq, long lastSeq, long files) {}
 
     public StorePosition {
         again = new TreeSet<>(again);
     }
 
-    static StorePosition read(ObjectStorage storage, String name) throws IOException {
-        List<String> lines;
-        try {
-            lines = PastedText.decode(storage.get(name))
-                    .lines()
-                    .map(PastedText::strip)
-                    .filter(line -> !line.isEmpty())
-                    .toList();
-        } catch (NoSuchFileException e) {
-            return START;
-        }
+    public StorePosition(long seq, long ino, SortedSet<Long> again) {
+        this(seq, ino, again, null);
+    }
+
+    /** How many files before it are not archived. */
+    public long left() {
+        return again.size() + (skipped == null ? 0 : skipped.files);
+    }
+
+    public boolean isBefore(StorePosition other) {
+        return seq == other.seq ? Long.compareUnsigned(ino, other.ino) < 0 : Long.compareUnsigned(seq, other.seq) < 0;
+    }
+
+    /** {@link #START} if the text is damaged: all files are then checked once more, and none is copied twice. */
+    public static StorePosition parse(String text) {
+        List<String> lines = text.lines()
+                .map(PastedText::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
         try {
             String[] words = lines.getFirst().split(" ", -1);
             SortedSet<Long> again = new TreeSet<>();
             for (String line : lines.subList(1, lines.size())) {
                 again.add(Long.parseUnsignedLong(line));
             }
-            return new StorePosition(Long.parseUnsignedLong(words[0]), Long.parseUnsignedLong(words[1]), again);
-        } catch (RuntimeException e) {
-            throw new IOException(
-                    storage.location() + "/" + name
-                            + " is damaged; remove it, and all files are looked at once more (none is copied twice)",
-                    e);
+            Skipped skipped = words.length > 2 && words[2].equals(SKIPPED)
+                    ? new Skipped(Long.parseLong(words[3]), Long.parseLong(words[4]), Long.parseLong(words[5]))
+                    : null;
+            return new StorePosition(
+                    Long.parseUnsignedLong(words[0]), Long.parseUnsignedLong(words[1]), again, skipped);
+        } catch (NumberFormatException | NoSuchElementException | ArrayIndexOutOfBoundsException e) {
+            return START;
         }
     }
 
-    String text() {
-        StringBuilder text = new StringBuilder()
-                .append(Long.toUnsignedString(seq))
-                .append(' ')
-                .append(Long.toUnsignedString(ino))
-                .append('\n');
+    public String text() {
+        StringBuilder text = new StringBuilder(Long.toUnsignedString(seq) + " " + Long.toUnsignedString(ino));
+        if (skipped != null) {
+            text.append(" " + SKIPPED + " " + skipped.firstSeq + " " + skipped.lastSeq + " " + skipped.files);
+        }
+        text.append('\n');
         again.forEach(one -> text.append(Long.toUnsignedString(one)).append('\n'));
         return text.toString();
     }

@@ -121,6 +121,15 @@ public final class StoredObject implements AutoCloseable {
         return Math.toIntExact(footer.parts());
     }
 
+    /** Bytes of the parts that are no holes. */
+    public long storedBytes() {
+        long sum = 0;
+        for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
+            sum += footer.partBytes(part);
+        }
+        return sum;
+    }
+
     /** The number that would follow that of the last part. */
     public long endPart() {
         return footer.parts();
@@ -165,16 +174,6 @@ public final class StoredObject implements AutoCloseable {
     /** Whether contents are a hole. */
     public static boolean isZero(MemorySegment contents) {
         return Digests.isZero(contents);
-    }
-
-    /** Unix time at which its contents last went back to the volume, or perhaps at which it was made. */
-    public long lastUseSeconds() throws IOException {
-        return bytes.lastUseSeconds();
-    }
-
-    /** Notes that its contents went back to the volume, so that they are not released again soon. */
-    public void used(long nowSeconds) throws IOException {
-        bytes.used(nowSeconds);
     }
 
     @Override

@@ -1,17 +1,17 @@
 package org.scoutfs.archive.verify;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.FileComparison;
 import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -21,6 +21,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Pace;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
@@ -33,9 +34,6 @@ public final class ContentsScrub implements AutoCloseable {
 
     /** After so much the caller may want to note how far it is. */
     private static final long ENOUGH_BYTES = 64L << 20;
-
-    private static final long PART = ArchiveStore.PART_BYTES;
-    private static final int ALIGNMENT = 4096;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -55,7 +53,7 @@ public final class ContentsScrub implements AutoCloseable {
     public static ContentsScrub open(Host host, String mount, Path storePath, Pace pace) throws FsException {
         ArchiveStore store;
         try {
-            store = ArchiveStore.open(storePath, host.random().nextLong());
+            store = Storages.openStore(NameText.of(storePath), new S3Options(), host);
         } catch (IOException e) {
             throw new FsException(Errno.ENOENT, Reason.of(e), e);
         }
@@ -71,7 +69,7 @@ public final class ContentsScrub implements AutoCloseable {
 
     /** Where a comparison of all files begins. */
     public static SeqEntry start() {
-        return new SeqEntry(0, 0);
+        return ChangeIndex.START;
     }
 
     /**
@@ -82,12 +80,12 @@ public final class ContentsScrub implements AutoCloseable {
      */
     public @Nullable SeqEntry next(SeqEntry from, List<String> problems)
             throws FsException, IOException, InterruptedException {
-        List<SeqEntry> batch = volume.changed(from, BATCH);
+        List<SeqEntry> batch = new ChangeIndex(volume, from, BATCH).next();
         long before = pace.bytes();
         SeqEntry next = null;
         for (SeqEntry entry : batch) {
             compare(entry.ino(), problems);
-            next = new SeqEntry(entry.seq(), entry.ino() + 1);
+            next = ChangeIndex.after(entry.seq(), entry.ino());
             if (pace.bytes() - before >= ENOUGH_BYTES) {
                 break;
             }
@@ -105,11 +103,22 @@ public final class ContentsScrub implements AutoCloseable {
                     && record != null
                     && record.covers(state);
             if (comparable && record != null) {
-                try (StoredObject object = store.open(record.place())) {
-                    compare(record.object(), file, state, object, problems);
+                // What was released meanwhile must not be read: that would recall it.
+                VolumeFile.Range differs = FileComparison.firstDifference(file, store, record, bytes -> {
+                    pace.take(bytes);
+                    return isPresent(file, state);
+                });
+                if (differs != null && isPresent(file, state)) {
+                    problems.add("%s: bytes %d to %d are not those that were archived as %s/%s"
+                            .formatted(
+                                    volume.name(ino),
+                                    differs.from(),
+                                    differs.to() - 1,
+                                    store.location(),
+                                    record.place().object()));
                 }
             }
-        } catch (DamagedObjectException e) {
+        } catch (ObjectException e) {
             // What is wrong with the store is for 'scoutfs archive verify' to find.
         } catch (FsException e) {
             if (e.errno() == Errno.EIO) {
@@ -121,52 +130,10 @@ public final class ContentsScrub implements AutoCloseable {
         }
     }
 
-    private void compare(
-            ObjectName name, VolumeFile file, VolumeFile.State state, StoredObject object, List<String> problems)
-            throws FsException, InterruptedException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment buffer = arena.allocate(PART, ALIGNMENT);
-            long part = nextPart(file, object, 0);
-            while (part < object.endPart()) {
-                long from = part * PART;
-                MemorySegment contents = buffer.asSlice(0, Math.min(PART, state.size() - from));
-                pace.take(contents.byteSize());
-                // What was released meanwhile must not be read: that would bring it back.
-                boolean same = isPresent(file, state) && fill(file, from, contents) && object.matches(part, contents);
-                if (!same) {
-                    if (isPresent(file, state)) {
-                        problems.add("%s: bytes %d to %d are not those that were archived as %s"
-                                .formatted(
-                                        volume.name(name.ino()), from, from + contents.byteSize() - 1, object.where()));
-                    }
-                    return;
-                }
-                part = nextPart(file, object, part + 1);
-            }
-        }
-    }
-
-    /** The first part at or after one that is a hole neither here nor there. */
-    private static long nextPart(VolumeFile file, StoredObject object, long part) throws FsException {
-        long data = part < object.endPart() ? file.nextData(part * PART) : -1;
-        return Math.min(object.nextStored(part), data < 0 ? object.endPart() : data / PART);
-    }
-
     /** Whether a file still has the version that is compared, and all of it is online. */
     private static boolean isPresent(VolumeFile file, VolumeFile.State state) throws FsException {
         VolumeFile.State now = file.state();
         return now.version() == state.version() && now.size() == state.size() && now.offline() == 0;
-    }
-
-    private static boolean fill(VolumeFile file, long offset, MemorySegment part) throws FsException {
-        for (long done = 0; done < part.byteSize(); ) {
-            int count = file.read(offset + done, part.asSlice(done));
-            if (count == 0) {
-                return false;
-            }
-            done += count;
-        }
-        return true;
     }
 
     @Override

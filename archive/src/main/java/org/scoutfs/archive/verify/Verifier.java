@@ -4,60 +4,138 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.archive.stage.Sources;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.ByteSizes;
-import org.scoutfs.common.Failures;
 import org.scoutfs.error.Counted;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
 
-/** Reads back what the records of files name and compares checksums. One thread. */
+/** Reads back from one store what the records of files name, and its catalog, and compares checksums. One thread. */
 public final class Verifier {
-    private static final int BATCH = 1024;
-
     private final Volume volume;
     private final ArchiveStore store;
+    private final Sources sources;
+    private final HostClock clock;
     private final AgentLog log;
-    private final @Nullable Mender mender;
+    private final @Nullable Repairer repairer;
+    private final FileRun run;
+
+    /** The files that the store has notes of damage for. */
+    private final Set<Long> noted;
 
     private long verified;
     private long bytes;
     private long unarchived;
-    private long damaged;
-    private long mended;
+    private long repaired;
+    private int damagedStates;
 
-    /** @param mender null if what is damaged is to stay so */
-    public Verifier(Volume volume, ArchiveStore store, AgentLog log, @Nullable Mender mender) {
+    /**
+     * @param sources all stores that were named
+     * @param repair whether damaged copies are replaced
+     */
+    public Verifier(Volume volume, ArchiveStore store, Sources sources, HostClock clock, AgentLog log, boolean repair)
+            throws IOException {
         this.volume = volume;
         this.store = store;
+        this.sources = sources;
+        this.clock = clock;
         this.log = log;
-        this.mender = mender;
+        this.repairer = repair ? new Repairer(volume, sources, clock) : null;
+        this.run = new FileRun(volume, clock, log, this::verifyNow);
+        this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
     }
 
-    /** All files of the volume, in the order of their changes. */
-    public void verifyAll() throws FsException, IOException {
-        List<SeqEntry> batch = volume.changed(new SeqEntry(0, 0), BATCH);
-        while (!batch.isEmpty()) {
-            for (SeqEntry entry : batch) {
-                verify(entry.ino());
+    /** The catalog, and all files of the volume in the order of their changes. */
+    public void verifyAll() throws FsException, IOException, InterruptedException {
+        verifyCatalog();
+        ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
+        for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
+            for (long ino : inos) {
+                verify(ino);
             }
-            SeqEntry last = batch.getLast();
-            batch = volume.changed(new SeqEntry(last.seq(), last.ino() + 1), BATCH);
+        }
+        if (!noted.isEmpty()) {
+            tryToWrite(() -> DamagedCopies.removeObsolete(volume, store));
         }
     }
 
-    /** What a file would come back from; of a file that is online and has changed since, what its record names. */
-    public void verify(long ino) throws FsException, IOException {
-        // what is made anew is copied as the archiver does it
+    private void verifyCatalog() throws FsException, IOException {
+        Catalog catalog = new Catalog(store.storage(), clock);
+        CatalogState latest = catalog.latest();
+        log.progress("verifying the catalog");
+        List<CatalogState> damaged = catalog.verify(problem -> log.problem("the catalog is damaged: " + problem));
+        damagedStates = damaged.size();
+        if (latest == null || !damaged.contains(latest)) {
+            if (!damaged.isEmpty()) {
+                log.problem(
+                        "only earlier states of the catalog are damaged: they cannot be restored, and go with prune");
+            }
+            if (noted.contains(DamageNotes.CATALOG)) {
+                tryToWrite(() -> store.damage().remove(DamageNotes.CATALOG));
+            }
+            return;
+        }
+        store.damage()
+                .add(new DamageNotes.Note(
+                        DamageNotes.CATALOG, "catalog", "the latest state of the catalog is damaged"));
+        if (repairer == null) {
+            log.problem("the latest state cannot be restored: 'scoutfs archive verify --all --repair' has a new one"
+                    + " written");
+        } else {
+            catalog.requestRebuild();
+            log.plain("the agent writes a complete new state of the catalog within ten minutes, or when it is started");
+        }
+    }
+
+    @FunctionalInterface
+    private interface Write {
+        void run() throws FsException, IOException;
+    }
+
+    /** A read-only store can be verified. */
+    private void tryToWrite(Write write) throws FsException {
+        try {
+            write.run();
+        } catch (IOException e) {
+            log.problem("the notes of damage in " + store.location() + " stay as they are: " + Reason.of(e));
+        }
+    }
+
+    /** What a file would be staged from. A cold copy is only ordered, and read by {@link #finish}. */
+    public void verify(long ino) throws FsException, IOException, InterruptedException {
+        run.run(ino, null);
+        if (run.isFull()) {
+            finish();
+        }
+    }
+
+    /** Waits for the cold copies, and verifies them. */
+    public void finish() throws FsException, IOException, InterruptedException {
+        run.awaitCold();
+    }
+
+    private void verifyNow(long ino) throws FsException, IOException {
+        // a repair copies as the archiver does
         try (VolumeFile file = volume.open(ino, Volume.Access.READ_DEVICE)) {
             VolumeFile.State state = file.state();
             if (!state.regular() || state.size() == 0) {
@@ -68,57 +146,64 @@ public final class Verifier {
                 unarchived++;
                 return;
             }
-            try (StoredObject object = Sources.open(ino, file, state, store);
-                    Arena arena = Arena.ofConfined()) {
-                read(object, arena.allocate(ArchiveStore.PART_BYTES));
-            } catch (DamagedObjectException e) {
-                damaged(ino, file, state, e);
-            }
-        } catch (FsException e) {
-            if (e.errno() != Errno.ESTALE && e.errno() != Errno.ENOENT) {
-                throw new FsException(
-                        e.errno(), "cannot look at " + volume.name(ino) + ": " + Failures.text(e.errno()), e);
-            }
-        }
-    }
-
-    private void damaged(long ino, VolumeFile file, VolumeFile.State state, DamagedObjectException why)
-            throws IOException, FsException {
-        String problem = volume.name(ino) + ": " + why.getMessage();
-        if (mender != null) {
             try {
-                mender.mend(ino, file, state, store);
-                mended++;
-                log.plain(problem + "; made anew");
+                read(sources.find(ino, file, sources.released(ino, file, state), store));
+            } catch (ColdObjectException e) {
+                store.storage().orderRestore(e.name());
+                throw e;
+            } catch (ObjectException e) {
+                if (record != null && Ownership.isOwner(volume, store)) {
+                    DamagedCopies.note(volume, store, record, e);
+                }
+                repair(ino, file, state, e);
+                store.damage().remove(ino);
                 return;
-            } catch (DamagedObjectException e) {
-                problem += "; not made anew: " + e.getMessage();
+            }
+            if (noted.contains(ino)) {
+                tryToWrite(() -> store.damage().remove(ino));
             }
         }
-        damaged++;
-        log.problem(problem);
     }
 
-    private void read(StoredObject object, MemorySegment buffer) throws IOException {
-        long done = 0;
-        for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
-            long end = part * ArchiveStore.PART_BYTES
-                    + object.readPart(part, buffer).byteSize();
-            bytes += end - done;
-            done = end;
-            log.progress("verified " + Counted.of(verified, "object") + ", " + ByteSizes.humanSpaced(bytes));
+    private void repair(long ino, VolumeFile file, VolumeFile.State state, ObjectException why)
+            throws IOException, FsException {
+        if (repairer == null) {
+            throw why;
         }
-        bytes += object.size() - done;
-        verified++;
+        try {
+            repairer.repair(ino, file, state, store);
+        } catch (ColdObjectException e) {
+            throw e;
+        } catch (ObjectException e) {
+            throw new DamagedObjectException(why.getMessage() + "; not made anew: " + e.getMessage());
+        }
+        repaired++;
+        log.plain(volume.name(ino) + ": " + why.getMessage() + "; made anew");
     }
 
+    private void read(Place place) throws IOException {
+        try (StoredObject object = store.open(place);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, object.size()));
+            for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
+                long done = part * ArchiveStore.PART_BYTES
+                        + object.readPart(part, buffer).byteSize();
+                log.progress("verified " + Counted.of(verified, "object") + ", " + ByteSizes.humanSpaced(bytes + done));
+            }
+            bytes += object.size();
+            verified++;
+        }
+    }
+
+    /** Copies, and states of the catalog. */
     public long damaged() {
-        return damaged;
+        return run.failed() + damagedStates;
     }
 
     public String summary() {
-        return "verified " + verified + " objects, " + bytes + " bytes; damaged or missing " + damaged
+        return "verified " + verified + " objects, " + bytes + " bytes; damaged or missing " + run.failed()
                 + "; not archived at their present version " + unarchived
-                + (mender == null ? "" : "; made anew " + mended);
+                + (repairer == null ? "" : "; made anew " + repaired)
+                + (damagedStates == 0 ? "" : "; damaged states of the catalog " + damagedStates);
     }
 }

@@ -14,7 +14,6 @@ import org.scoutfs.vfs.Vfs;
 
 /** An inode of an {@link EmbeddedVolume}. */
 final class EmbeddedFile implements VolumeFile {
-    private static final long BLOCK = 4096;
     private static final int MOST_BYTES = 1 << 20;
     /** Also what was allocated beyond the end of the file. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
@@ -39,6 +38,12 @@ final class EmbeddedFile implements VolumeFile {
                 now.offlineBlocks(),
                 now.mtime(),
                 now.ctime());
+    }
+
+    @Override
+    public Owner owner() throws FsException {
+        Attributes now = vfs.getVersions(file.ino());
+        return new Owner(now.uid(), now.gid(), now.mode());
     }
 
     @Override
@@ -74,7 +79,7 @@ final class EmbeddedFile implements VolumeFile {
     @Override
     public @Nullable String record(String name) throws FsException {
         try {
-            return NameText.decode(vfs.getxattr(EmbeddedVolume.ROOT, file.ino(), EmbeddedVolume.bytes(name)));
+            return NameText.decode(vfs.getxattr(EmbeddedVolume.CALLER, file.ino(), EmbeddedVolume.bytes(name)));
         } catch (FsException e) {
             if (e.errno() == Errno.ENODATA) {
                 return null;
@@ -88,7 +93,7 @@ final class EmbeddedFile implements VolumeFile {
         Attempt.to(
                 "record in the file where its contents are",
                 () -> vfs.setxattr(
-                        EmbeddedVolume.ROOT,
+                        EmbeddedVolume.CALLER,
                         file.ino(),
                         EmbeddedVolume.bytes(name),
                         EmbeddedVolume.bytes(text),
@@ -121,7 +126,7 @@ final class EmbeddedFile implements VolumeFile {
 
     @Override
     public void punch(long version, long offset, long bytes) throws FsException {
-        vfs.archiveFiles().punchOffline(EmbeddedVolume.ROOT, file, offset, bytes, version, 0);
+        vfs.archiveFiles().punchOffline(EmbeddedVolume.CALLER, file, offset, bytes, version, 0);
     }
 
     @Override

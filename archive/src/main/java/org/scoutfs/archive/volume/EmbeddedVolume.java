@@ -26,7 +26,7 @@ import org.scoutfs.vfs.Vfs;
  * kernel.
  */
 public final class EmbeddedVolume implements Volume {
-    public static final SimpleCredentials ROOT = SimpleCredentials.root();
+    public static final SimpleCredentials CALLER = SimpleCredentials.root();
 
     private static final int BLOCK = 4096;
     private static final int GROUP = 1024;
@@ -59,6 +59,36 @@ public final class EmbeddedVolume implements Volume {
     }
 
     @Override
+    public long stableSeq() throws FsException {
+        return vfs.details().statfsMore().committedSeq();
+    }
+
+    @Override
+    public long changeSeq(long ino) throws FsException {
+        Attributes found = vfs.lookup(CALLER, ino, ITSELF);
+        try {
+            return vfs.getVersions(found.ino()).metaSeq();
+        } finally {
+            vfs.forget(ino, 1);
+        }
+    }
+
+    @Override
+    public long lookup(long directory, byte[] name) throws FsException {
+        Attributes parent = vfs.lookup(CALLER, directory, ITSELF);
+        try {
+            Attributes found = vfs.lookup(CALLER, parent.ino(), name);
+            vfs.forget(found.ino(), 1);
+            if (!Modes.isRegular(found.mode())) {
+                throw new FsException(Errno.ENOENT);
+            }
+            return found.ino();
+        } finally {
+            vfs.forget(directory, 1);
+        }
+    }
+
+    @Override
     public String ident() {
         return mount.ident();
     }
@@ -75,13 +105,13 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public VolumeFile open(long ino, Access access) throws FsException {
-        Attributes found = vfs.lookup(ROOT, ino, ITSELF);
+        Attributes found = vfs.lookup(CALLER, ino, ITSELF);
         try {
             if (found.nlink() == 0) {
                 throw new FsException(Errno.ESTALE);
             }
             int flags = access == Access.WRITE ? Modes.O_RDWR : access == Access.READ_DEVICE ? Modes.O_DIRECT : 0;
-            OpenFile file = vfs.open(ROOT, ino, Modes.isRegular(found.mode()) ? flags : 0);
+            OpenFile file = vfs.open(CALLER, ino, Modes.isRegular(found.mode()) ? flags : 0);
             return new EmbeddedFile(vfs, file);
         } finally {
             // the open file keeps it
@@ -97,7 +127,7 @@ public final class EmbeddedVolume implements Volume {
     @Override
     public int failWaiting(long ino, long offset, long count) throws FsException {
         try {
-            return vfs.archiveFiles().dataWaitErr(ROOT, ino, offset, count, ALL_OPS, -Errno.EIO.number());
+            return vfs.archiveFiles().dataWaitErr(CALLER, ino, offset, count, ALL_OPS, -Errno.EIO.number());
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
                 // this mount does not have the inode in use: nobody waits
@@ -109,7 +139,7 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public long[] group(long ino) throws FsException {
-        return vfs.archiveQueries().allocatedInos(ROOT, ino & -GROUP, GROUP);
+        return vfs.archiveQueries().allocatedInos(CALLER, ino & -GROUP, GROUP);
     }
 
     @Override
@@ -121,7 +151,7 @@ public final class EmbeddedVolume implements Volume {
     @Override
     public String name(long ino) {
         try {
-            byte[] path = vfs.archiveQueries().inoPath(ROOT, ino, 0, 0).path();
+            byte[] path = vfs.archiveQueries().inoPath(CALLER, ino, 0, 0).path();
             return "/" + NameText.decode(path);
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);

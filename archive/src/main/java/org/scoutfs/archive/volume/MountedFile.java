@@ -12,7 +12,6 @@ import org.scoutfs.vfs.ArchiveFiles;
 
 /** An inode of a {@link MountedVolume}. */
 final class MountedFile implements VolumeFile {
-    private static final long BLOCK = 4096;
     /** Also what was allocated beyond the end of the file. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
@@ -39,6 +38,12 @@ final class MountedFile implements VolumeFile {
                 more.offlineBlocks(),
                 stat.mtime(),
                 stat.ctime());
+    }
+
+    @Override
+    public Owner owner() throws FsException {
+        FileCalls.Stat stat = FileCalls.stat(file);
+        return new Owner(stat.uid(), stat.gid(), stat.mode());
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.common.output.ByteText;
@@ -48,6 +49,29 @@ public final class MountedVolume implements Volume {
     @Override
     public long fsid() {
         return ids.fsid();
+    }
+
+    @Override
+    public long stableSeq() throws FsException {
+        return root.statfsMore().committedSeq();
+    }
+
+    @Override
+    public long changeSeq(long ino) throws FsException {
+        try (IoctlFile file = root.openInode(ino, OpenFlags.O_RDONLY)) {
+            return file.statMore().metaSeq();
+        }
+    }
+
+    @Override
+    public long lookup(long directory, byte[] name) throws FsException {
+        try (IoctlFile parent = root.openInode(directory, OpenFlags.O_RDONLY)) {
+            FileCalls.Stat found = FileCalls.stat(parent, name);
+            if (!found.isRegular()) {
+                throw new FsException(Errno.ENOENT);
+            }
+            return found.ino();
+        }
     }
 
     @Override

@@ -21,14 +21,40 @@ public interface Volume extends AutoCloseable {
         public int usedPercent() {
             return totalBytes == 0 ? 0 : (int) (100 - 100.0 * freeBytes / totalBytes);
         }
+
+        /** What staging leaves to writers: a twentieth of the device, and at most 4 GiB. */
+        public long reserveBytes() {
+            return Math.min(totalBytes / 20, 4L << 30);
+        }
     }
 
+    /** The inode number of the root directory. */
+    long ROOT = 1;
+
     long fsid();
+
+    /** The greatest seq up to which {@link #changed} lists everything: no mount has an earlier transaction open. */
+    long stableSeq() throws FsException;
+
+    /** The seq of an inode's last change of any kind. */
+    long changeSeq(long ino) throws FsException;
+
+    /**
+     * The regular file that has a name in a directory now.
+     *
+     * @throws FsException ENOENT if there is none
+     */
+    long lookup(long directory, byte[] name) throws FsException;
+
+    /** Whether a failure means that an inode cannot be opened because it has no name any more. */
+    static boolean isGone(FsException e) {
+        return e.errno() == Errno.ESTALE || e.errno() == Errno.ENOENT;
+    }
 
     /** Names this mount in messages and files, {@code f.FFFFFF.r.RRRRRR}. */
     String ident();
 
-    /** Files by their latest change of contents, from a place on; only what no later call can put something before. */
+    /** For {@link ChangeIndex}: files by their last change of contents, from a place on, up to {@link #stableSeq}. */
     List<SeqEntry> changed(SeqEntry first, int limit) throws FsException;
 
     /** @throws FsException ESTALE if the inode has no name any more */
@@ -79,7 +105,7 @@ public interface Volume extends AutoCloseable {
         try (VolumeFile _ = open(ino, Access.READ)) {
             return true;
         } catch (FsException e) {
-            return e.errno() != Errno.ESTALE && e.errno() != Errno.ENOENT;
+            return !isGone(e);
         }
     }
 

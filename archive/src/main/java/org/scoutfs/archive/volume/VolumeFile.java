@@ -8,6 +8,8 @@ import org.scoutfs.format.Timespec;
 
 /** An open inode. One thread. */
 public interface VolumeFile extends AutoCloseable {
+    int BLOCK = 4096;
+
     /**
      * What a file is at one moment. The version is read first: if a later one is the same, the size was that of this
      * version.
@@ -17,7 +19,34 @@ public interface VolumeFile extends AutoCloseable {
      */
     record State(boolean regular, long size, long version, long online, long offline, Timespec mtime, Timespec ctime) {}
 
+    /** Who may use a file. */
+    record Owner(int uid, int gid, int mode) {}
+
     State state() throws FsException;
+
+    Owner owner() throws FsException;
+
+    /**
+     * Reads at least so many bytes into the beginning of a buffer, which has room for them in whole blocks.
+     *
+     * @return false if the file has become shorter
+     */
+    default boolean readFully(long offset, MemorySegment buffer, long bytes) throws FsException {
+        MemorySegment wanted = buffer.asSlice(0, wholeBlocks(bytes));
+        for (long done = 0; done < bytes; ) {
+            int count = read(offset + done, wanted.asSlice(done));
+            if (count == 0) {
+                return false;
+            }
+            done += count;
+        }
+        return true;
+    }
+
+    /** Rounds up to whole blocks, as reads past the cache want them. */
+    static long wholeBlocks(long bytes) {
+        return Math.min(bytes, Long.MAX_VALUE & -BLOCK) + BLOCK - 1 & -BLOCK;
+    }
 
     /** Some bytes, 0 at the end of the file; waits for offline ones. */
     int read(long offset, MemorySegment to) throws FsException;

@@ -77,15 +77,15 @@ class CatalogKeeperTest {
         };
         try (CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
             given.add(new CatalogRecord(0, Kind.VOLUME, 0, new byte[10]));
-            given.add(new CatalogRecord(1, Kind.ENTRIES, 0, new byte[10]));
-            given.add(new CatalogRecord(1, Kind.ENTRIES, 1, new byte[10]));
+            given.add(new CatalogRecord(2, Kind.ENTRIES, 0, new byte[10]));
+            given.add(new CatalogRecord(2, Kind.ENTRIES, 1, new byte[10]));
             assertThat(keeper.update()).isNotNull();
             assertThat(keeper.costs().records()).isEqualTo(2);
             given.set(0, new CatalogRecord(0, Kind.VOLUME, 0, new byte[] {1}));
             assertThat(keeper.update())
                     .as("only the super block is another one")
                     .isNull();
-            given.set(2, new CatalogRecord(1, Kind.ENTRIES, 1, new byte[11]));
+            given.set(2, new CatalogRecord(2, Kind.ENTRIES, 1, new byte[11]));
             assertThat(keeper.update()).isNotNull();
             assertThat(keeper.costs().records()).isEqualTo(3);
             assertThat(keeper.costs().same()).isEqualTo(3);

@@ -261,7 +261,7 @@ final class ModelVolume implements VolumeChanges {
         });
         Collections.shuffle(changed, random);
         for (CatalogRecord record : changed) {
-            if (random.nextInt(10) == 0) {
+            if (random.nextInt(10) == 0 && record.ino() != 1) {
                 visitor.record(new CatalogRecord(record.ino(), record.kind(), record.part(), new byte[3]));
             }
             visitor.record(record);

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
@@ -36,13 +36,13 @@ class ArchiverTest {
     void archivesWhatChangedAndOnlyThat() throws Exception {
         long one = f.volume.create(bytes(1, 10_000));
         long empty = f.volume.create(new byte[0]);
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
         assertThat(f.isArchived(one)).isTrue();
         assertThat(f.volume.inode(empty).record).isNull();
         assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(1);
         f.volume.write(one, bytes(2, 20_000));
         long two = f.volume.create(bytes(3, 1));
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.isArchived(one)).isTrue();
         assertThat(f.isArchived(two)).isTrue();
         assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(3);
@@ -58,22 +58,22 @@ class ArchiverTest {
             }
         };
         Archiver archiver = f.archiver();
-        assertThat(archiver.pass()).isEqualTo(1);
+        assertThat(archiver.pass(false)).isEqualTo(1);
         assertThat(f.isArchived(good)).isTrue();
         assertThat(f.log.troubles().lines()).startsWith("archiving_problem ").contains("the data device fails");
 
         f.volume.meanwhile = (_, _) -> {};
         f.clock.pass(60);
-        assertThat(archiver.pass()).isZero();
+        assertThat(archiver.pass(false)).isZero();
         assertThat(f.log.troubles().lines()).isEmpty();
     }
 
     @Test
     void whatIsLostWithThePositionIsLookedAtAgainAndNotCopied() throws Exception {
         f.volume.create(bytes(1, 100));
-        f.archiver().pass();
+        f.archiver().pass(false);
         Files.delete(f.root.resolve("position"));
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(1);
     }
 
@@ -82,7 +82,9 @@ class ArchiverTest {
         long ino = f.volume.create(bytes(1, 100));
         f.archiveWithLossOfTheVolume();
         assertThat(f.isArchived(ino)).isTrue();
-        assertThat(f.volume.syncs).isEqualTo(1);
+        assertThat(f.volume.syncs)
+                .as("one for each agent that began, and one for the records")
+                .isEqualTo(3);
         assertThat(f.store().position().seq()).isEqualTo(f.volume.inode(ino).seq);
     }
 
@@ -96,11 +98,11 @@ class ArchiverTest {
                 f.volume.write(i, bytes(2, 10_000));
             }
         };
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.log.get(AgentCount.FILES_CHANGED_WHILE_COPIED)).isEqualTo(1);
         assertThat(f.isArchived(ino)).isTrue();
         assertThat(f.release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
-        Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+        f.staging().stageNow(ino);
         assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(2, 10_000));
     }
 
@@ -113,13 +115,13 @@ class ArchiverTest {
                 f.volume.write(i, bytes(2, 10_000));
             }
         };
-        f.archiver().pass();
+        f.archiver().pass(false);
         f.volume.meanwhile = (_, _) -> {};
         assertThat(f.record(ino).object().version()).isEqualTo(1);
         assertThat(f.release(ino)).isEqualTo(Releaser.Outcome.NOT_ARCHIVED);
         assertThat(f.volume.inode(ino).offline.isEmpty()).isTrue();
         f.stop = false;
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.isArchived(ino)).isTrue();
     }
 
@@ -132,16 +134,16 @@ class ArchiverTest {
                 f.volume.write(i, bytes(2, 50));
             }
         };
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.isArchived(ino)).isTrue();
-        assertThat(f.store().temporaries()).isEmpty();
+        assertThat(TestStores.temporaries(f.store())).isEmpty();
     }
 
     @Test
     void aFileThatIsRemovedIsForgotten() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
         f.volume.meanwhile = (_, i) -> f.volume.unlink(i);
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
         assertThat(f.volume.inodes).doesNotContainKey(ino);
     }
 
@@ -149,10 +151,10 @@ class ArchiverTest {
     void aFileThatGetsItsNameLaterIsArchivedThen() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
         f.volume.inode(ino).named = false;
-        assertThat(f.archiver().pass()).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isEqualTo(1);
         // a link changes no contents: no index of changed contents will show it again
         f.volume.inode(ino).named = true;
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
         assertThat(f.isArchived(ino)).isTrue();
     }
 
@@ -160,9 +162,9 @@ class ArchiverTest {
     void aFileThatNeverGetsANameIsDroppedWithItsInode() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
         f.volume.inode(ino).named = false;
-        assertThat(f.archiver().pass()).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isEqualTo(1);
         f.volume.unlink(ino);
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
     }
 
     @Test
@@ -173,11 +175,11 @@ class ArchiverTest {
         String text = Files.readString(mark);
         Path hidden = Files.move(f.root.resolve("tmp"), f.root.resolve("hidden"));
         Files.delete(mark);
-        assertThatThrownBy(archiver::pass).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> archiver.pass(false)).isInstanceOf(IOException.class);
         Files.move(hidden, f.root.resolve("tmp"));
         Files.writeString(mark, text);
         assertThat(f.store().position().seq()).isZero();
-        archiver.pass();
+        archiver.pass(false);
         assertThat(f.isArchived(ino)).isTrue();
     }
 
@@ -185,12 +187,12 @@ class ArchiverTest {
     void aReleasedFileThatHasGrownComesBackAndIsArchivedAgain() throws Exception {
         long ino = f.released(bytes(1, 5000));
         f.volume.grow(ino, 20_000);
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.isArchived(ino)).isTrue();
         byte[] expected = java.util.Arrays.copyOf(bytes(1, 5000), 20_000);
         assertThat(f.volume.inode(ino).bytes).isEqualTo(expected);
         assertThat(f.release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
-        Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+        f.staging().stageNow(ino);
         assertThat(f.volume.inode(ino).bytes).isEqualTo(expected);
     }
 
@@ -198,7 +200,7 @@ class ArchiverTest {
     void anOfflineFileThatTheStoreDoesNotHaveIsToldAndTriedAgain() throws Exception {
         long ino = f.volume.create(bytes(1, 5000));
         f.volume.inode(ino).offline.set(0, 2);
-        assertThat(f.archiver().pass()).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isEqualTo(1);
         assertThat(f.lines.toString()).contains("cannot archive inode " + ino, "no record of this store");
         assertThat(f.volume.inode(ino).record).isNull();
     }
@@ -206,11 +208,11 @@ class ArchiverTest {
     @Test
     void aCopiedAttributeIsNoRecord() throws Exception {
         long one = f.volume.create(bytes(1, 5000));
-        f.archiver().pass();
+        f.archiver().pass(false);
         long other = f.volume.create(bytes(2, 5000));
         f.volume.inode(other).record = f.volume.inode(one).record;
         assertThat(f.release(other)).isEqualTo(Releaser.Outcome.NOT_ARCHIVED);
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.isArchived(other)).isTrue();
         assertThat(f.record(other).object().ino()).isEqualTo(other);
     }

@@ -17,7 +17,6 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.stage.Stager;
 
 /**
  * Small files share objects, and are treated the same on mounts that take many with one call and on those that do not.
@@ -48,14 +47,14 @@ class PackedArchiverTest {
             inos.add(f.volume.create(bytes(i, i % 30 == 7 ? AgentFixture.PART + i : 1 + i * 100)));
         }
         long empty = f.volume.create(new byte[0]);
-        assertThat(f.archiver().pass()).isZero();
+        assertThat(f.archiver().pass(false)).isZero();
         assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(100);
         assertThat(f.volume.inode(empty).moreRecords).isEmpty();
         for (int i = 0; i < 100; i++) {
             long ino = inos.get(i);
             byte[] contents = f.volume.inode(ino).bytes;
             assertThat(f.release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
-            Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+            f.staging().stageNow(ino);
             assertThat(f.volume.inode(ino).bytes).isEqualTo(contents).isNotEqualTo(new byte[contents.length]);
         }
     }
@@ -63,9 +62,9 @@ class PackedArchiverTest {
     @Test
     void whatIsArchivedIsNotReadAgain() throws Exception {
         f.volume.create(bytes(1, 100));
-        f.archiver().pass();
+        f.archiver().pass(false);
         Files.delete(f.root.resolve("position"));
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isOne();
     }
 
@@ -81,8 +80,8 @@ class PackedArchiverTest {
             }
         };
         Archiver archiver = f.archiver();
-        archiver.pass();
-        archiver.pass();
+        archiver.pass(false);
+        archiver.pass(false);
         assertThat(f.isArchived(ino)).isTrue();
         assertThat(f.isArchived(other)).isTrue();
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.stage.Stager;
 
 /** What nobody can need goes, and no file loses its contents by it. */
 class PackPrunerTest {
@@ -32,7 +31,7 @@ class PackPrunerTest {
         for (int i = 0; i < 10; i++) {
             inos.add(f.volume.create(bytes(i, 1000 + i)));
         }
-        f.archiver().pass();
+        f.archiver().pass(false);
         for (long ino : inos) {
             f.release(ino);
         }
@@ -77,7 +76,7 @@ class PackPrunerTest {
                 .exists();
         assertThat(prune(new KeptObjects())).doesNotContain("; moved");
         assertThat(old).doesNotExist();
-        Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, left);
+        f.staging().stageNow(left);
         assertThat(f.volume.inode(left).bytes).isEqualTo(bytes(9, 1009));
     }
 
@@ -86,7 +85,7 @@ class PackPrunerTest {
         for (int i = 1; i < PackPruner.SMALL_PACKS; i++) {
             assertThat(prune(new KeptObjects())).isEqualTo("removed 0 objects, 0 bytes; kept " + inos.size());
             inos.add(f.volume.create(bytes(inos.size(), 1000)));
-            f.archiver().pass();
+            f.archiver().pass(false);
         }
         assertThat(packs()).hasSize(PackPruner.SMALL_PACKS);
         assertThat(prune(new KeptObjects())).contains("moved " + inos.size() + " into fuller packs");
@@ -100,7 +99,7 @@ class PackPrunerTest {
     void largeObjectsGoWithTheirFiles() throws Exception {
         long large = f.volume.create(bytes(1, AgentFixture.PART + 1));
         long other = f.volume.create(bytes(2, AgentFixture.PART + 1));
-        f.archiver().pass();
+        f.archiver().pass(false);
         f.volume.unlink(large);
         assertThat(prune(new KeptObjects())).startsWith("removed 1 objects, ");
         assertThat(f.release(other)).isEqualTo(Releaser.Outcome.RELEASED);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
-import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.device.Seeds;
 
 /** Each file goes when it is due, and few are opened for that. */
@@ -46,7 +46,7 @@ class AgedFilesTest {
 
     private long archived(int size) throws Exception {
         long ino = f.volume.create(bytes(size, size));
-        f.archiver().pass();
+        f.archiver().pass(false);
         used(ino);
         return ino;
     }
@@ -54,7 +54,7 @@ class AgedFilesTest {
     /** The store is a real directory with real times; this clock is another. */
     private void used(long ino) throws IOException {
         Files.setLastModifiedTime(
-                f.store().path(f.record(ino).object()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
+                TestStores.path(f.store(), f.record(ino).object()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
     }
 
     private boolean isReleased(long ino) {
@@ -71,7 +71,7 @@ class AgedFilesTest {
         f.clock.pass(1);
         aged.release();
         assertThat(isReleased(ino)).isTrue();
-        Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, ino);
+        f.staging().stageNow(ino);
         aged.release();
         assertThat(isReleased(ino)).isFalse();
         f.clock.pass(AFTER);
@@ -123,7 +123,7 @@ class AgedFilesTest {
                 inos.add(archived(1 + random.nextInt(9000)));
                 lastUse.add(f.clock.seconds());
             } else if (isReleased(inos.get(which))) {
-                Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, inos.get(which));
+                f.staging().stageNow(inos.get(which));
                 lastUse.set(which, f.clock.seconds());
             }
             f.clock.pass(random.nextInt(100));

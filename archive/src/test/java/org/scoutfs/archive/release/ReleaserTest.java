@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.prune.KeptObjects;
 import org.scoutfs.archive.prune.Pruner;
 import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.volume.Volume;
 
 /** Only what can come back goes. */
@@ -37,7 +37,7 @@ class ReleaserTest {
 
     private long archived(int size) throws Exception {
         long ino = f.volume.create(bytes(size, size));
-        f.archiver().pass();
+        f.archiver().pass(false);
         touch(ino);
         return ino;
     }
@@ -45,7 +45,7 @@ class ReleaserTest {
     /** The store is a real directory with real times; this clock is another. */
     private void touch(long ino) throws IOException {
         Files.setLastModifiedTime(
-                f.store().path(f.record(ino).object()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
+                TestStores.path(f.store(), f.record(ino).object()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
     }
 
     private boolean isReleased(long ino) {
@@ -65,7 +65,7 @@ class ReleaserTest {
     void aFileThatIsNotArchivedStays() throws Exception {
         long ino = f.volume.create(bytes(1, 5000));
         assertThat(f.release(ino)).isEqualTo(Outcome.NOT_ARCHIVED);
-        f.archiver().pass();
+        f.archiver().pass(false);
         f.volume.write(ino, bytes(2, 5000));
         assertThat(f.release(ino)).isEqualTo(Outcome.NOT_ARCHIVED);
         assertThat(isReleased(ino)).isFalse();
@@ -99,10 +99,10 @@ class ReleaserTest {
     @Test
     void aFileWhoseObjectIsMissingOrCutStays() throws Exception {
         long missing = archived(5000);
-        Files.delete(f.store().path(f.record(missing).object()));
+        Files.delete(TestStores.path(f.store(), f.record(missing).object()));
         assertThat(f.release(missing)).isEqualTo(Outcome.REFUSED);
         long cut = archived(6000);
-        Files.write(f.store().path(f.record(cut).object()), new byte[100]);
+        Files.write(TestStores.path(f.store(), f.record(cut).object()), new byte[100]);
         assertThat(f.release(cut)).isEqualTo(Outcome.REFUSED);
         assertThat(isReleased(missing) || isReleased(cut)).isFalse();
         assertThat(f.lines.toString()).contains("is missing", "was cut");
@@ -123,7 +123,7 @@ class ReleaserTest {
             inos.add(archived(4096 * (i + 1)));
         }
         f.volume.write(inos.get(0), bytes(7, 4096));
-        f.archiver().pass();
+        f.archiver().pass(false);
         touch(inos.get(0));
         f.clock.pass(10);
         // the order is 1, 2, 3, 0 with 2, 3, 4 and 1 blocks
@@ -145,7 +145,7 @@ class ReleaserTest {
         };
         Releaser releaser = f.releaser();
         assertThat(releaser.releaseInOrder(0, 3 * 4096)).isEqualTo(3 * 4096);
-        Stager.stageNow(f.volume, f.sources(), f.clock, f.log, () -> false, inos.get(1));
+        f.staging().stageNow(inos.get(1));
         opened.clear();
         assertThat(releaser.releaseInOrder(0, 4096)).isEqualTo(4096);
         assertThat(opened).containsOnly(inos.get(3));
@@ -170,10 +170,10 @@ class ReleaserTest {
         long present = archived(5000);
         long changed = archived(6000);
         f.volume.write(changed, bytes(8, 6000));
-        f.archiver().pass();
+        f.archiver().pass(false);
         touch(changed);
         long gone = archived(7000);
-        Path goneObject = f.store().path(f.record(gone).object());
+        Path goneObject = TestStores.path(f.store(), f.record(gone).object());
         f.volume.unlink(gone);
         f.clock.pass(1000);
         new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 1001, false).prune();
@@ -197,6 +197,6 @@ class ReleaserTest {
         f.volume.inode(ino).named = false;
         f.clock.pass(1000);
         new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 0, false).prune();
-        assertThat(f.store().path(f.record(ino).object())).exists();
+        assertThat(TestStores.path(f.store(), f.record(ino).object())).exists();
     }
 }

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.catalog.CatalogInode;
-import org.scoutfs.catalog.VolumeRestore;
 import org.scoutfs.format.InodeItem;
 
 class StoredVersionsTest {
@@ -21,7 +20,7 @@ class StoredVersionsTest {
     void aFileThatWasEmptiedStaysEmpty() throws Exception {
         AgentFixture f = new AgentFixture(dir, true);
         long ino = f.volume.create(AgentFixture.bytes(1, 5000));
-        f.archiver().pass();
+        f.archiver().pass(false);
         try (ArchiveStore store = f.store()) {
             String record = f.record(ino).text();
             InodeItem item = new InodeItem();
@@ -35,34 +34,6 @@ class StoredVersionsTest {
             StoredVersions versions = new StoredVersions(List.of(store));
             // being written: what the store has is older
             item.setSize(1);
-            assertThat(versions.of(ino, inode))
-                    .extracting(VolumeRestore.Contents.Version::size)
-                    .isEqualTo(5000L);
-            item.setSize(0);
-            assertThat(versions.of(ino, inode)).isNull();
-        }
-    }
-
-    /** The catalog is a minute older than the store. */
-    @Test
-    void aFileThatWasArchivedAfterItsStateComesBack() throws Exception {
-        AgentFixture f = new AgentFixture(dir, false);
-        long ino = f.volume.create(AgentFixture.bytes(1, 5000));
-        f.archiver().pass();
-        try (ArchiveStore store = f.store()) {
-            InodeItem item = new InodeItem();
-            item.setSize(5000);
-            item.setDataVersion(f.record(ino).object().version());
-            CatalogInode inode = new CatalogInode(item, List.of(), null, null);
-            StoredVersions versions = new StoredVersions(List.of(store));
-            assertThat(versions.of(ino, inode))
-                    .extracting(VolumeRestore.Contents.Version::size)
-                    .isEqualTo(5000L);
-
-            item.setSize(4999);
-            assertThat(versions.of(ino, inode)).isNull();
-            item.setSize(5000);
-            item.setDataVersion(item.dataVersion() + 1);
             assertThat(versions.of(ino, inode)).isNull();
         }
     }

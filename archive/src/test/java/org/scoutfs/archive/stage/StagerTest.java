@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -35,7 +37,7 @@ class StagerTest {
     }
 
     private Path object(long ino) throws IOException {
-        return f.store().path(f.record(ino).object());
+        return TestStores.path(f.store(), f.record(ino).object());
     }
 
     @Test
@@ -200,7 +202,7 @@ class StagerTest {
     @Test
     void whatSomebodyElseReleasedUnarchivedFailsInsteadOfComingBackWrong() throws Exception {
         long ino = f.volume.create(bytes(1, 5000));
-        f.archiver().pass();
+        f.archiver().pass(false);
         f.clock.pass(1);
         f.volume.write(ino, bytes(2, 9000));
         f.volume.inode(ino).offline.set(0, 3);
@@ -212,17 +214,19 @@ class StagerTest {
     }
 
     @Test
-    void aRecordThatALateAgentHasOverwrittenDoesNotMislead() throws Exception {
+    void anObjectWithoutARecordIsStagedOnlyOnAnAdministratorsWord() throws Exception {
         long ino = f.volume.create(bytes(1, 5000));
-        f.archiver().pass();
+        f.archiver().pass(false);
         String old = f.volume.inode(ino).record;
         byte[] contents = bytes(2, 5000);
         f.volume.write(ino, contents);
-        f.archiver().pass();
+        f.archiver().pass(false);
         f.release(ino);
         f.volume.inode(ino).record = old;
         f.volume.somebodyReads(ino, 0);
         f.stager().serve();
+        assertThat(f.volume.failedBlocks).containsExactly(0L);
+        f.staging(List.of(f.store()), true).stageNow(ino);
         assertThat(f.volume.inode(ino).bytes).isEqualTo(contents);
     }
 
@@ -248,12 +252,12 @@ class StagerTest {
         stored[PART + 1] ^= 1;
         Files.write(object(bad), stored);
         long unarchived = f.volume.create(bytes(3, 10));
-        Verifier verifier = new Verifier(f.volume, f.store(), f.log, null);
+        Verifier verifier = f.verifier(f.store(), List.of(f.store()), false);
         verifier.verifyAll();
         assertThat(verifier.damaged()).isEqualTo(1);
         assertThat(verifier.summary())
-                .isEqualTo("verified 1 objects, " + (5000 + PART)
-                        + " bytes; damaged or missing 1; not archived at their present version 1");
+                .isEqualTo("verified 1 objects, 5000 bytes; damaged or missing 1; not archived at their present version"
+                        + " 1");
         assertThat(f.volume.stagedOffsets).isEmpty();
         assertThat(f.volume.inode(good).offline.isEmpty()).isFalse();
         assertThat(f.volume.inode(unarchived).record).isNull();

@@ -38,7 +38,7 @@ class ArchiveBacklogTest {
     @Test
     void countsWhatTheStoreLacks() throws Exception {
         f.volume.create(bytes(1, 100));
-        f.archiver().pass();
+        f.archiver().pass(false);
         assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 0, 0, 0));
         f.clock.pass(60);
         long since = f.clock.seconds();
@@ -61,7 +61,7 @@ class ArchiveBacklogTest {
                 throw new FsException(Errno.EIO);
             }
         };
-        assertThat(f.archiver().pass()).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isEqualTo(1);
         f.clock.pass(60);
 
         assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, since));

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress.Agent;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -26,7 +27,7 @@ class ArchiveProgressTest {
 
     @Test
     void agentIsMissedUnlessItWasToEnd() throws Exception {
-        ArchiveStore.create(dir, 1, FSID);
+        TestStores.createVersion1(dir, 1, FSID);
         assertThat(ArchiveProgress.of(dir.toString())).isEqualTo(new ArchiveProgress(FSID, Agent.MISSING));
 
         ArchiveStore store = ArchiveStore.open(dir, 1);
@@ -35,23 +36,23 @@ class ArchiveProgressTest {
         }
         assertThat(agent()).isEqualTo(Agent.MISSING);
 
-        store.saveStatus("f.1.r.1", "time 100\narchives true\nonce true\n");
-        store.saveStatus("f.1.r.2", "time 300\narchives false\nonce false\n");
+        store.statuses().save("f.1.r.1", "time 100\narchives true\nonce true\n");
+        store.statuses().save("f.1.r.2", "time 300\narchives false\nonce false\n");
         assertThat(agent()).isEqualTo(Agent.DONE);
-        store.saveStatus("f.1.r.3", "time 200\narchives true\n");
+        store.statuses().save("f.1.r.3", "time 200\narchives true\n");
         assertThat(agent()).isEqualTo(Agent.MISSING);
     }
 
     @Test
     void whatKeepsAgentsFromTheirWorkIsTold() throws Exception {
-        ArchiveStore.create(dir, 1, FSID);
+        TestStores.createVersion1(dir, 1, FSID);
         ArchiveStore store = ArchiveStore.open(dir, 1);
         long now = System.currentTimeMillis() / 1000;
-        store.saveStatus("f.1.r.1", "time 100\nonce false\nlost_problem of an agent that has died\n");
+        store.statuses().save("f.1.r.1", "time 100\nonce false\nlost_problem of an agent that has died\n");
         assertThat(ArchiveProgress.of(dir.toString()).troubles()).isEmpty();
 
-        store.saveStatus("f.1.r.2", "time " + now + "\nonce false\nstore_problem No space left on device\n");
-        store.saveStatus("f.1.r.3", "time 100\nonce true\narchiving_problem /a: no permission\n");
+        store.statuses().save("f.1.r.2", "time " + now + "\nonce false\nstore_problem No space left on device\n");
+        store.statuses().save("f.1.r.3", "time 100\nonce true\narchiving_problem /a: no permission\n");
         assertThat(ArchiveProgress.of(dir.toString()).troubles())
                 .containsExactly(
                         Map.entry(ArchiveTrouble.STORE, "No space left on device"),
@@ -65,13 +66,13 @@ class ArchiveProgressTest {
 
     @Test
     void objectsThatComeFromColdStorageAreCounted() throws Exception {
-        ArchiveStore.create(dir, 1, FSID);
+        TestStores.createVersion1(dir, 1, FSID);
         ArchiveStore store = ArchiveStore.open(dir, 1);
         assertThat(ArchiveProgress.of(dir.toString()).cold()).isNull();
         long now = System.currentTimeMillis() / 1000;
-        store.saveStatus("f.1.r.1", "time " + now + "\ncold_objects 2\ncold_since 500\ncold_until 900\n");
-        store.saveStatus("f.1.r.2", "time " + now + "\ncold_objects 1\ncold_since 400\ncold_until 800\n");
-        store.saveStatus("f.1.r.3", "time 100\ncold_objects 7\ncold_since 1\ncold_until 9000\n");
+        store.statuses().save("f.1.r.1", "time " + now + "\ncold_objects 2\ncold_since 500\ncold_until 900\n");
+        store.statuses().save("f.1.r.2", "time " + now + "\ncold_objects 1\ncold_since 400\ncold_until 800\n");
+        store.statuses().save("f.1.r.3", "time 100\ncold_objects 7\ncold_since 1\ncold_until 9000\n");
         assertThat(ArchiveProgress.of(dir.toString()).cold()).isEqualTo(new ArchiveProgress.Cold(3, 400, 900));
     }
 }

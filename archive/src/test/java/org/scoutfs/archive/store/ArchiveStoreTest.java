@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.storage.Leftovers;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.device.Seeds;
@@ -44,7 +45,7 @@ class ArchiveStoreTest {
     @BeforeEach
     void create() throws IOException {
         root = dir.resolve("store");
-        ArchiveStore.create(root, 7, 9);
+        TestStores.createVersion1(root, 7, 9);
     }
 
     private ArchiveStore open() throws IOException {
@@ -72,7 +73,7 @@ class ArchiveStoreTest {
 
     private static byte[] read(ArchiveStore store, ObjectName name) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        try (StoredObject object = store.open(name);
+        try (StoredObject object = store.open(new Place(name, null));
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             for (int i = 0; i < object.parts(); i++) {
@@ -93,19 +94,9 @@ class ArchiveStoreTest {
         List<ObjectName> names = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             names.add(write(open(), 5, 3, new byte[] {(byte) i}));
-            Files.setLastModifiedTime(open().path(names.get(i)), FileTime.fromMillis(1000 + i * 7 % 5));
+            Files.setLastModifiedTime(TestStores.path(open(), names.get(i)), FileTime.fromMillis(1000 + i * 7 % 5));
         }
-        assertThat(open().find(5, 3)).isEqualTo(new Place(names.get(2), null));
-        assertThat(open().find(5, 3, names.get(1)::equals)).isEqualTo(new Place(names.get(1), null));
-        assertThat(open().find(5, 3, _ -> false)).isNull();
-        // pruned while the others are looked at
-        ArchiveStore store = open();
-        assertThat(store.find(
-                        5,
-                        3,
-                        name -> !name.equals(names.getFirst())
-                                || store.path(name).toFile().delete()))
-                .isEqualTo(new Place(names.get(2), null));
+        assertThat(open().search(5, 3)).isEqualTo(new Place(names.get(2), null));
     }
 
     @ParameterizedTest
@@ -114,18 +105,20 @@ class ArchiveStoreTest {
         byte[] contents = random(bytes);
         ObjectName name = write(open(), -5, 3, contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        assertThat(open().find(-5, 3)).isEqualTo(new Place(name, null));
-        assertThat(open().find(-5, 4)).isNull();
-        assertThat(open().find(5000, 3)).isNull();
-        assertThat(Arrays.copyOf(Files.readAllBytes(open().path(name)), bytes)).isEqualTo(contents);
-        assertThat(open().temporaries()).isEmpty();
+        assertThat(open().search(-5, 3)).isEqualTo(new Place(name, null));
+        assertThat(open().search(-5, 4)).isNull();
+        assertThat(open().search(5000, 3)).isNull();
+        assertThat(Arrays.copyOf(Files.readAllBytes(TestStores.path(open(), name)), bytes))
+                .isEqualTo(contents);
+        assertThat(TestStores.temporaries(open())).isEmpty();
     }
 
     @Test
     void zerosTakeNoRoom() throws IOException {
         ArchiveStore store = open();
         ObjectName name = write(store, 1, 1, new byte[3 * PART]);
-        assertThat((long) Files.getAttribute(store.path(name), "unix:size")).isGreaterThan(3L * PART);
+        assertThat((long) Files.getAttribute(TestStores.path(store, name), "unix:size"))
+                .isGreaterThan(3L * PART);
         assertThat(read(store, name)).isEqualTo(new byte[3 * PART]);
     }
 
@@ -134,7 +127,7 @@ class ArchiveStoreTest {
         byte[] contents = random(PART + 100);
         ArchiveStore store = open();
         ObjectName name = write(store, 1, 1, contents);
-        byte[] stored = Files.readAllBytes(store.path(name));
+        byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         Random random = new Random(Seeds.next("ArchiveStoreTest"));
         for (int i = 0; i < 40; i++) {
             // contents of both parts, and each byte of the table is as good as another
@@ -143,12 +136,12 @@ class ArchiveStoreTest {
                     : contents.length + random.nextInt(stored.length - contents.length);
             byte[] damaged = stored.clone();
             damaged[at] ^= (byte) (1 << random.nextInt(8));
-            Files.write(store.path(name), damaged);
+            Files.write(TestStores.path(store, name), damaged);
             assertThatThrownBy(() -> read(store, name))
                     .as("byte %d of %d", at, stored.length)
                     .isInstanceOf(DamagedObjectException.class);
         }
-        Files.write(store.path(name), stored);
+        Files.write(TestStores.path(store, name), stored);
         assertThat(read(store, name)).isEqualTo(contents);
     }
 
@@ -156,10 +149,10 @@ class ArchiveStoreTest {
     void oneDamagedPartDoesNotSpoilTheOther() throws IOException {
         ArchiveStore store = open();
         ObjectName name = write(store, 1, 1, random(2 * PART));
-        byte[] stored = Files.readAllBytes(store.path(name));
+        byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         stored[3] ^= 1;
-        Files.write(store.path(name), stored);
-        try (StoredObject object = store.open(name);
+        Files.write(TestStores.path(store, name), stored);
+        try (StoredObject object = store.open(new Place(name, null));
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             assertThatThrownBy(() -> object.readPart(0, buffer)).hasMessageContaining("bytes 0 to 4194303");
@@ -172,8 +165,9 @@ class ArchiveStoreTest {
     void aCutObjectIsDamaged(int length) throws IOException {
         ArchiveStore store = open();
         ObjectName name = write(store, 1, 1, random(5000));
-        Files.write(store.path(name), Arrays.copyOf(Files.readAllBytes(store.path(name)), length));
-        assertThatThrownBy(() -> store.open(name)).isInstanceOf(DamagedObjectException.class);
+        Files.write(
+                TestStores.path(store, name), Arrays.copyOf(Files.readAllBytes(TestStores.path(store, name)), length));
+        assertThatThrownBy(() -> store.open(new Place(name, null))).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
@@ -181,23 +175,23 @@ class ArchiveStoreTest {
         ArchiveStore store = open();
         ObjectName one = write(store, 1, 1, random(10));
         ObjectName other = write(store, 2, 1, new byte[] {1});
-        Files.copy(store.path(other), dir.resolve("copy"));
-        Files.move(dir.resolve("copy"), store.path(one), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-        assertThatThrownBy(() -> store.open(one)).isInstanceOf(DamagedObjectException.class);
+        Files.copy(TestStores.path(store, other), dir.resolve("copy"));
+        Files.move(dir.resolve("copy"), TestStores.path(store, one), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        assertThatThrownBy(() -> store.open(new Place(one, null))).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
     void aMissingObjectIsDamageButAMissingStoreIsNot() throws IOException {
         ArchiveStore store = open();
         ObjectName name = new ObjectName(1, 1, "0".repeat(64));
-        assertThatThrownBy(() -> store.open(name))
+        assertThatThrownBy(() -> store.open(new Place(name, null)))
                 .isInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("is missing");
         Files.delete(root.resolve("store"));
-        assertThatThrownBy(() -> store.open(name))
+        assertThatThrownBy(() -> store.open(new Place(name, null)))
                 .isNotInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("not mounted");
-        assertThatThrownBy(() -> store.find(1, 1)).hasMessageContaining("not mounted");
+        assertThatThrownBy(() -> store.search(1, 1)).hasMessageContaining("not mounted");
     }
 
     @Test
@@ -206,8 +200,8 @@ class ArchiveStoreTest {
         try (ObjectWriter writer = store.write(file(1, 1, 0))) {
             writer.part(MemorySegment.ofArray(new byte[10]));
         }
-        assertThat(store.temporaries()).isEmpty();
-        assertThat(store.find(1, 1)).isNull();
+        assertThat(TestStores.temporaries(store)).isEmpty();
+        assertThat(store.search(1, 1)).isNull();
     }
 
     /**
@@ -226,21 +220,21 @@ class ArchiveStoreTest {
         Files.setLastModifiedTime(
                 old, FileTime.from(now.to(TimeUnit.SECONDS) - Leftovers.OTHERS_SECONDS - 1, TimeUnit.SECONDS));
 
-        assertThat(store.removeLeftovers()).isEqualTo(10 + "of another host".length());
+        assertThat(store.storage().removeLeftovers()).isEqualTo(10 + "of another host".length());
 
-        assertThat(store.temporaries()).hasSize(2).contains(young);
+        assertThat(TestStores.temporaries(store)).hasSize(2).contains(young);
         own.close();
-        assertThat(store.temporaries()).containsExactly(young);
+        assertThat(TestStores.temporaries(store)).containsExactly(young);
         killed.close();
     }
 
     @Test
     void refusesWhatIsNoStoreOrHoldsSomething() throws IOException {
         assertThatThrownBy(() -> ArchiveStore.open(dir.resolve("none"), 1)).hasMessageContaining("no archive store");
-        assertThatThrownBy(() -> ArchiveStore.create(root, 1, 1)).hasMessageContaining("already");
+        assertThatThrownBy(() -> TestStores.createVersion1(root, 1, 1)).hasMessageContaining("already");
         Path used = Files.createDirectories(dir.resolve("used"));
         Files.writeString(used.resolve("something"), "");
-        assertThatThrownBy(() -> ArchiveStore.create(used, 1, 1)).hasMessageContaining("empty directory");
+        assertThatThrownBy(() -> TestStores.createVersion1(used, 1, 1)).hasMessageContaining("empty directory");
         Files.writeString(root.resolve("store"), "scoutfs-archive 2 id=1\n");
         assertThatThrownBy(this::open).hasMessageContaining("not the mark");
     }
@@ -263,7 +257,7 @@ class ArchiveStoreTest {
         open().savePosition(position);
         assertThat(open().position()).isEqualTo(position);
         Files.writeString(root.resolve("position"), "x\n");
-        assertThatThrownBy(() -> open().position()).hasMessageContaining("remove it");
+        assertThat(open().position()).as("all files are checked again").isEqualTo(StorePosition.START);
     }
 
     @Test
@@ -303,7 +297,7 @@ class ArchiveStoreTest {
         assertThat(Digests.ofZeros()).isEqualTo(Digests.of(MemorySegment.ofArray(new byte[PART])));
     }
 
-    private static final long HUGE = ArchiveStore.SPARSE_FROM_BYTES;
+    private static final long HUGE = FileLayout.SPARSE_FROM_BYTES;
 
     /** Contents with holes at the beginning, in the middle and at the end. */
     private static byte[] withHoles(int end) {
@@ -319,10 +313,10 @@ class ArchiveStoreTest {
         ArchiveStore store = open();
         byte[] contents = withHoles(end);
         ObjectName name = write(store, HUGE, 1, 1, contents);
-        assertThat(Files.size(store.path(name))).isLessThan(2 * PART + 1000);
+        assertThat(Files.size(TestStores.path(store, name))).isLessThan(2 * PART + 1000);
         assertThat(read(store, name)).isEqualTo(contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        try (StoredObject object = store.open(name)) {
+        try (StoredObject object = store.open(new Place(name, null))) {
             assertThat(object.nextStored(0)).isEqualTo(1);
             assertThat(object.nextStored(2)).isEqualTo(3);
             assertThat(object.nextStored(4)).isEqualTo(object.endPart());
@@ -335,20 +329,20 @@ class ArchiveStoreTest {
     void seesEveryChangedByteOfAnObjectWithoutItsHoles() throws IOException {
         ArchiveStore store = open();
         ObjectName name = write(store, HUGE, 1, 1, withHoles(0));
-        byte[] stored = Files.readAllBytes(store.path(name));
+        byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         Random random = new Random(Seeds.next("ArchiveStoreTest"));
         for (int i = 0; i < 40; i++) {
             int at = i % 2 == 0 ? random.nextInt(stored.length) : stored.length - 1 - random.nextInt(128);
             byte[] damaged = stored.clone();
             damaged[at] ^= (byte) (1 << random.nextInt(8));
-            Files.write(store.path(name), damaged);
+            Files.write(TestStores.path(store, name), damaged);
             assertThatThrownBy(() -> read(store, name))
                     .as("byte %d of %d", at, stored.length)
                     .isInstanceOf(DamagedObjectException.class);
         }
         for (int length : new int[] {0, 41, 48, 2 * PART, stored.length - 1}) {
-            Files.write(store.path(name), Arrays.copyOf(stored, length));
-            assertThatThrownBy(() -> store.open(name))
+            Files.write(TestStores.path(store, name), Arrays.copyOf(stored, length));
+            assertThatThrownBy(() -> store.open(new Place(name, null)))
                     .as("length %d", length)
                     .isInstanceOf(DamagedObjectException.class);
         }
@@ -365,8 +359,8 @@ class ArchiveStoreTest {
             writer.part(MemorySegment.ofArray(new byte[] {7}));
             name = writer.finish().name();
         }
-        assertThat(Files.size(store.path(name))).isLessThan(200);
-        try (StoredObject object = store.open(name);
+        assertThat(Files.size(TestStores.path(store, name))).isLessThan(200);
+        try (StoredObject object = store.open(new Place(name, null));
                 Arena arena = Arena.ofConfined()) {
             assertThat(object.nextStored(0)).isEqualTo(size / PART);
             MemorySegment last = object.readPart(size / PART, arena.allocate(PART));
@@ -401,7 +395,7 @@ class ArchiveStoreTest {
         assertThat(store.id()).isEqualTo(0x0123456789abcdefL);
         assertThat(store.fsid()).isEqualTo(0x1122334455667788L);
         assertThat(store.position()).isEqualTo(new StorePosition(12, 1026, new TreeSet<>(List.of(3000L))));
-        assertThat(store.statuses()).hasSize(1);
+        assertThat(store.statuses().list()).hasSize(1);
         byte[] text = "what was archived before\n".repeat(PART / 25 + 1).getBytes(StandardCharsets.US_ASCII);
         byte[] holes = new byte[3 * PART + 5000];
         System.arraycopy(text, 0, holes, PART, PART);
@@ -411,11 +405,15 @@ class ArchiveStoreTest {
                 1026L, Arrays.copyOf(Arrays.copyOf(text, PART), PART + 100),
                 3000L, "small".getBytes(StandardCharsets.US_ASCII));
         List<ObjectName> names = new ArrayList<>();
-        store.forEachFolder(names::addAll);
+        store.storage()
+                .forEach(
+                        "objects/",
+                        object -> names.add(ObjectName.parse(
+                                Path.of(object.name()).getFileName().toString())));
         assertThat(names).hasSize(3);
         for (ObjectName name : names) {
             assertThat(read(store, name)).as("%s", name).isEqualTo(expected.get(name.ino()));
-            assertThat(store.find(name.ino(), name.version())).isEqualTo(new Place(name, null));
+            assertThat(store.search(name.ino(), name.version())).isEqualTo(new Place(name, null));
         }
         // the same contents are the same object as ever
         assertThat(write(store, 1025, 3, holes)).isIn(names);
@@ -446,7 +444,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 4 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 4, use a newer scoutfs");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 5 anything\n");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 5, use a newer scoutfs");
     }
 }

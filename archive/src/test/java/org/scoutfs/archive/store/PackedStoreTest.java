@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.format.Timespec;
 
 /** Stores whose small files share objects. */
@@ -34,7 +35,7 @@ class PackedStoreTest {
 
     @BeforeEach
     void create() throws IOException {
-        ArchiveStore.createPacked(dir.resolve("store"), 7, 9);
+        TestStores.createPacked(dir.resolve("store"), 7, 9);
         store = ArchiveStore.open(dir.resolve("store"), 1);
     }
 
@@ -100,13 +101,10 @@ class PackedStoreTest {
     @Test
     void anObjectIsFoundWithoutItsRecord() throws IOException {
         List<Place> places = pack(3);
-        assertThat(store.find(2001, 1)).isEqualTo(places.get(1));
-        assertThat(store.find(2001, 2)).isNull();
-        assertThat(store.find(2001, 1, _ -> false)).isNull();
+        assertThat(store.search(2001, 1)).isEqualTo(places.get(1));
+        assertThat(store.search(2001, 2)).isNull();
         Place large = writeLarge(random(1, PART + 1), 0);
-        assertThat(store.find(5, 6)).isEqualTo(large);
-        assertThat(store.find(5, 6, large.name()::equals)).isEqualTo(large);
-        assertThat(store.find(5, 6, _ -> false)).isNull();
+        assertThat(store.search(5, 6)).isEqualTo(large);
     }
 
     private Place writeLarge(byte[] contents, long holeBytes) throws IOException {
@@ -154,7 +152,7 @@ class PackedStoreTest {
                     + Objects.requireNonNull(places.getLast().in()).bytes();
             assertThat(wrong).as("byte %d", at).isEqualTo(at < contents ? 1 : 0);
             if (at >= contents) {
-                assertThatThrownBy(() -> store.find(1, 1)).isInstanceOf(DamagedObjectException.class);
+                assertThat(store.search(2001, 1)).as("by the copy of the index").isEqualTo(places.get(1));
             }
         }
         Files.write(pack, Arrays.copyOf(whole, 10));
@@ -166,21 +164,16 @@ class PackedStoreTest {
     @Test
     void agentsThatDoNotKnowPacksRefuseTheStore() throws IOException {
         assertThat(dir.resolve("store/store"))
-                .hasContent("scoutfs-archive 3 id=0000000000000007 fsid=0000000000000009");
+                .hasContent("scoutfs-archive 4 id=0000000000000007 fsid=0000000000000009");
     }
 
     @Test
     void filesThatCameBackAreKnownToOtherAgents() throws IOException {
-        Place place = pack(1).getFirst();
-        try (StoredObject object = store.open(place)) {
-            assertThat(object.lastUseSeconds()).isZero();
-            object.used(500);
-        }
-        store.saveStatus("one", "text");
+        store.uses().add(2000, 500);
+        store.statuses().save("one", "text");
         ArchiveStore other = ArchiveStore.open(dir.resolve("store"), 2);
-        other.learnUses();
-        try (StoredObject object = other.open(place)) {
-            assertThat(object.lastUseSeconds()).isEqualTo(500);
-        }
+        assertThat(other.uses().last(2000)).isZero();
+        other.uses().load();
+        assertThat(other.uses().last(2000)).isEqualTo(500);
     }
 }

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -15,6 +16,7 @@ import org.scoutfs.libc.CFunction;
 /** What any Linux file offers besides ioctls, for a file that has no path: attributes, extended attributes, holes. */
 public final class FileCalls {
     private static final int AT_EMPTY_PATH = 0x1000;
+    private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int STATX_BASIC_STATS = 0x7ff;
     private static final int STATX_BYTES = 256;
     private static final int XATTR_BYTES_MAX = 65_535;
@@ -26,7 +28,7 @@ public final class FileCalls {
     private static final CFunction LSEEK = CFunction.ofLong("lseek");
 
     /** @param mode type and permissions, {@code S_IF...} and below */
-    public record Stat(int mode, long ino, long size, Timespec ctime, Timespec mtime) {
+    public record Stat(int mode, long ino, long size, Timespec ctime, Timespec mtime, int uid, int gid) {
         private static final int S_IFMT = 0xf000;
         private static final int S_IFREG = 0x8000;
 
@@ -38,20 +40,29 @@ public final class FileCalls {
     private FileCalls() {}
 
     /**
-     * {@code struct statx}: mode u16 @28, ino u64 @32, size u64 @40, ctime s64 @96 and u32 @104, mtime s64 @112 and
-     * u32 @120.
+     * {@code struct statx}: uid u32 @20, gid u32 @24, mode u16 @28, ino u64 @32, size u64 @40, ctime s64 @96 and
+     * u32 @104, mtime s64 @112 and u32 @120.
      */
     public static Stat stat(IoctlFile file) throws FsException {
+        return stat(file, new byte[0]);
+    }
+
+    /** Of a name in a directory, without following a symbolic link; of the file itself if the name is empty. */
+    public static Stat stat(IoctlFile file, byte[] name) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment s = arena.allocate(STATX_BYTES, 8);
-            long noName = arena.allocateFrom("").address();
-            SystemCalls.checked(STATX.call(file.fd(), noName, AT_EMPTY_PATH, STATX_BASIC_STATS, s.address(), 0, 0));
+            long nameAt = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1))
+                    .address();
+            SystemCalls.checked(STATX.call(
+                    file.fd(), nameAt, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, s.address(), 0, 0));
             return new Stat(
                     Le.u16(s, 28),
                     Le.u64(s, 32),
                     Le.u64(s, 40),
                     new Timespec(Le.u64(s, 96), Le.i32(s, 104)),
-                    new Timespec(Le.u64(s, 112), Le.i32(s, 120)));
+                    new Timespec(Le.u64(s, 112), Le.i32(s, 120)),
+                    Le.i32(s, 20),
+                    Le.i32(s, 24));
         }
     }
 

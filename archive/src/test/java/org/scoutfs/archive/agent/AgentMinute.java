@@ -1,4 +1,4 @@
-package org.scoutfs.archive;
+package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -7,14 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
-import org.scoutfs.archive.agent.CatalogWork;
-import org.scoutfs.archive.agent.StoreWork;
+import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.volume.EmbeddedVolume;
@@ -66,7 +70,7 @@ public final class AgentMinute {
     /** Its position and its catalog are at the volume's last change. Neither objects nor names are in it. */
     private void makeStore(TwoMounts mounts, Namespace names) throws FsException, IOException {
         root = Files.createTempDirectory(stores, "store");
-        ArchiveStore.createPacked(root, 1, mounts.client().fsid());
+        TestStores.createPacked(root, 1, mounts.client().fsid());
         HostClock clock = mounts.host().clock();
         try (ArchiveStore store = ArchiveStore.open(root, 1);
                 CatalogUpdate update = new Catalog(store.storage(), clock).update(null)) {
@@ -81,21 +85,28 @@ public final class AgentMinute {
         AgentLog log = new AgentLog(new PrintWriter(new StringWriter()), new PrintWriter(problems, true), false);
         Volume volume = new EmbeddedVolume(mounts.host(), mounts.client(), mounts::newView);
         SameThread threads = new SameThread();
-        try (ArchiveStore store = ArchiveStore.open(root, 2);
-                StoreWork work = new StoreWork(
-                        store, new Archiver(volume, store, _ -> {}, threads, clock, log, () -> false, 0), clock, log);
-                CatalogWork catalog = new CatalogWork(volume, work, clock, log, () -> false)) {
-            Stager stager = new Stager(volume, new Sources(List.of(store)), threads, clock, log, () -> false);
+        ArchiveStore store = ArchiveStore.open(root, 2);
+        History history = new History(volume, store, mounts.host());
+        Staging staging = new Staging(volume, new Sources(volume, List.of(store), false), clock, log, () -> false);
+        Archiver archiver = new Archiver(
+                volume, store, history, staging, new CopyOptions(10, false, 1), threads, clock, log, () -> false);
+        AgentOptions options =
+                new AgentOptions("", ReleasePolicy.NEVER, false, false, false, 1, 1, PASS_MS, POLL_MS, MINUTE_MS, 10);
+        try (store;
+                StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
+                CatalogWork catalog = new CatalogWork(volume, work, mounts.host(), log)) {
+            StoreReport report = new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log);
+            Stager stager = new Stager(staging, threads);
             for (int ms = 0; ms < MINUTE_MS; ms += POLL_MS) {
                 if (ms % PASS_MS == 0) {
-                    work.pass();
+                    work.pass(false);
                     volume.space();
                 }
                 if (ms == 0) {
-                    catalog.update();
+                    catalog.turn(() -> work.pass(true), () -> false);
                 }
                 if (ms % STATUS_MS == 0) {
-                    work.trySaveStatus(volume.ident(), "", false, catalog.status(), log.countLines());
+                    report.save();
                 }
                 stager.serve();
                 mounts.pause(POLL_MS);

@@ -10,71 +10,112 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.Durable;
+import org.scoutfs.archive.storage.Leftovers;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.archive.store.ObjectFooter.Form;
 import org.scoutfs.libc.NameText;
 
 /**
  * The objects of stores of version 1 and 2: each is a file in a directory, with a name that holds the digest of its
  * table. All threads.
  */
-final class FileObjects {
+final class FileLayout implements Layout {
+    /**
+     * From so many bytes of holes on an object leaves them out. Below, the digests of holes are not worth that agents
+     * before {@link StoreMark#SPARSE} can no longer use the store, and that contents cannot be had without this
+     * program.
+     */
+    static final long SPARSE_FROM_BYTES = 256L << 30;
+
     private static final long GONE = Long.MIN_VALUE;
 
+    private final ObjectStorage storage;
     private final Path root;
+    private final String process;
+    private final ObjectWriter.BeforeSparse beforeSparse;
+    private final AtomicLong temporaries = new AtomicLong();
 
-    /** @param root of the store */
-    FileObjects(Path root) {
+    /**
+     * @param root the directory of the storage
+     * @param process names the temporary files of this process
+     */
+    FileLayout(ObjectStorage storage, Path root, String process, ObjectWriter.BeforeSparse beforeSparse) {
+        this.storage = storage;
         this.root = root;
+        this.process = process;
+        this.beforeSparse = beforeSparse;
+    }
+
+    @Override
+    public String recordName() {
+        return ArchiveStore.RECORD;
     }
 
     private Path objects() {
         return root.resolve("objects");
     }
 
+    /** Its name in the storage. */
+    static String object(ObjectName name) {
+        return LargeName.folder(name.ino()) + name;
+    }
+
     Path path(ObjectName name) {
-        return objects().resolve(ObjectName.folder(name.ino())).resolve(name.toString());
+        return root.resolve(object(name));
     }
 
-    /** @param temporary is renamed when the object is complete */
-    ObjectTarget create(Path temporary) throws IOException {
-        return new Target(temporary);
+    @Override
+    public ObjectWriter write(FileVersion file) throws IOException {
+        Path temporary =
+                root.resolve("tmp").resolve(Leftovers.prefix() + process + ".o" + temporaries.incrementAndGet());
+        Form form = file.holeBytes() < SPARSE_FROM_BYTES ? Form.FULL : Form.SPARSE;
+        return new ObjectWriter(file, form, new Target(temporary), beforeSparse);
     }
 
-    /** @throws DamagedObjectException if it is missing */
-    ObjectBytes open(ObjectName name) throws IOException {
-        Path path = path(name);
+    @Override
+    public ObjectBytes open(Place place) throws IOException {
+        Path path = path(place.name());
         try {
             return new Contents(path, FileChannel.open(path, StandardOpenOption.READ));
         } catch (NoSuchFileException e) {
-            throw new DamagedObjectException("object " + NameText.of(path) + " is missing");
+            throw missing(place);
         }
     }
 
-    /** The latest object of a version of a file that is accepted; null if there is none. */
-    @Nullable
-    ObjectName find(long ino, long version, Predicate<ObjectName> accepted) throws IOException {
+    private DamagedObjectException missing(Place place) {
+        return new DamagedObjectException("object " + NameText.of(path(place.name())) + " is missing");
+    }
+
+    @Override
+    public ObjectStorage.Info inspect(Place place) throws IOException {
+        ObjectStorage.Info info = storage.info(object(place.name()));
+        if (info == null) {
+            throw missing(place);
+        }
+        return info;
+    }
+
+    @Override
+    public @Nullable Place search(long ino, long version) throws IOException {
         String glob = ObjectName.prefix(ino, version) + "*";
         ObjectName latest = null;
         long latestMillis = GONE;
         try (DirectoryStream<Path> found = Files.newDirectoryStream(objects().resolve(ObjectName.folder(ino)), glob)) {
             for (Path path : found) {
                 ObjectName name = ObjectName.parse(path.getFileName().toString());
-                if (name != null && accepted.test(name)) {
-                    long millis = modifiedMillis(path);
-                    if (millis > latestMillis) {
-                        latest = name;
-                        latestMillis = millis;
-                    }
+                long millis = name == null ? GONE : modifiedMillis(path);
+                if (millis > latestMillis) {
+                    latest = name;
+                    latestMillis = millis;
                 }
             }
-            return latest;
+            return latest == null ? null : new Place(latest, null);
         } catch (NoSuchFileException e) {
             return null;
         }
@@ -86,21 +127,6 @@ final class FileObjects {
         } catch (NoSuchFileException e) {
             // pruned since it was listed; others may be there
             return GONE;
-        }
-    }
-
-    <E extends Exception> void forEachFolder(ArchiveStore.FolderVisitor<E> visitor) throws IOException, E {
-        for (Path high : entries(objects())) {
-            for (Path low : entries(high)) {
-                List<ObjectName> names = new ArrayList<>();
-                for (Path path : entries(low)) {
-                    ObjectName name = ObjectName.parse(path.getFileName().toString());
-                    if (name != null) {
-                        names.add(name);
-                    }
-                }
-                visitor.visit(names);
-            }
         }
     }
 
@@ -133,7 +159,7 @@ final class FileObjects {
         }
 
         @Override
-        public Place finish(ObjectName name) throws IOException {
+        public Place finish(ObjectName name, byte[] table) throws IOException {
             channel.force(true);
             channel.close();
             Path path = path(name);
@@ -172,16 +198,6 @@ final class FileObjects {
                 at += count;
             }
             return true;
-        }
-
-        @Override
-        public long lastUseSeconds() throws IOException {
-            return Files.getLastModifiedTime(path).to(TimeUnit.SECONDS);
-        }
-
-        @Override
-        public void used(long nowSeconds) throws IOException {
-            Files.setLastModifiedTime(path, FileTime.from(nowSeconds, TimeUnit.SECONDS));
         }
 
         @Override

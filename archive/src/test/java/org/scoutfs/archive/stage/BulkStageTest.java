@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestStores;
 
 /** A volume comes back as a whole, as far as its store has it. */
-class StageAllTest {
+class BulkStageTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path dir;
@@ -21,8 +22,8 @@ class StageAllTest {
         long one = f.released(bytes(1, 5000));
         long lost = f.released(bytes(2, 6000));
         long other = f.released(bytes(3, 7000));
-        Files.delete(f.store().path(f.record(lost).object()));
-        assertThat(new StageAll(f.volume, f.sources(), f.clock, f.log).run()).isEqualTo(1);
+        Files.delete(TestStores.path(f.store(), f.record(lost).object()));
+        assertThat(stageAll(f)).isEqualTo(1);
         assertThat(f.volume.inode(one).bytes).isEqualTo(bytes(1, 5000));
         assertThat(f.volume.inode(other).bytes).isEqualTo(bytes(3, 7000));
         assertThat(f.lines.toString()).contains("inode " + lost + ": object ", " is missing");
@@ -39,8 +40,15 @@ class StageAllTest {
             }
         };
 
-        assertThat(new StageAll(f.volume, f.sources(), f.clock, f.log).run()).isZero();
+        assertThat(stageAll(f)).isZero();
 
         assertThat(file.offline.isEmpty()).isTrue();
+    }
+
+    private static long stageAll(AgentFixture f) throws Exception {
+        try (BulkStage stage = new BulkStage(f.volume, f.staging().sources(), f.host, f.log)) {
+            stage.addAll();
+            return stage.finish();
+        }
     }
 }

@@ -1,4 +1,4 @@
-package org.scoutfs.archive;
+package org.scoutfs.archive.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

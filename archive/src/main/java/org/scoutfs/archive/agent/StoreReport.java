@@ -1,0 +1,136 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+
+/** What an agent reports of itself in one store, and the store's privacy. Threads take turns. */
+final class StoreReport {
+    /** A status that has not changed is written so seldom. Earlier releases ignore one that is five minutes old. */
+    private static final long UNCHANGED_NANOS = TimeUnit.MINUTES.toNanos(4);
+
+    private final String agent;
+    private final ArchiveStore store;
+    private final @Nullable StoreWork work;
+    private final Supplier<String> catalog;
+    private final AgentOptions options;
+    private final HostClock clock;
+    private final AgentLog log;
+    private final ReentrantLock lock = new ReentrantLock();
+    private String saved = "";
+    private long savedNanos;
+
+    /** What the log last said of other users' access. */
+    private String exposure = "";
+
+    /**
+     * @param work null if this agent never archives into the store
+     * @param catalog gives the lines about its catalog
+     */
+    StoreReport(
+            String agent,
+            ArchiveStore store,
+            @Nullable StoreWork work,
+            Supplier<String> catalog,
+            AgentOptions options,
+            HostClock clock,
+            AgentLog log) {
+        this.agent = agent;
+        this.store = store;
+        this.work = work;
+        this.catalog = catalog;
+        this.options = options;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    /** Writes the status if it has changed or is old. */
+    void save() {
+        lock.lock();
+        try {
+            boolean archives = work != null && work.isHeld();
+            StorePosition own = work != null && archives ? work.history().position() : null;
+            String rest =
+                    cold() + catalog.get() + log.countLines() + log.troubles().lines();
+            String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
+            if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
+                store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);
+                saved = essence;
+                savedNanos = clock.nanoTime();
+            }
+        } catch (IOException e) {
+            // a store that is only read may be write-protected
+            if (work != null) {
+                work.failed(e);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private String head(boolean archives, StorePosition position) {
+        return String.format(
+                Locale.ROOT,
+                "time %d\npid %d\nmount %s\narchives %s\nonce %s\nposition %s\nto_try_again %d\n%s %d\n",
+                clock.wallTime().seconds(),
+                ProcessHandle.current().pid(),
+                options.path(),
+                archives,
+                options.once(),
+                Long.toUnsignedString(position.seq()),
+                position.left(),
+                AgentStatuses.KNOWS,
+                ArchiveStore.VERSION);
+    }
+
+    /** Objects that are being restored from cold storage; nothing if there are none. */
+    private String cold() {
+        long count = 0;
+        long since = Long.MAX_VALUE;
+        long about = 0;
+        for (ColdObjectException object : store.storage().awaited()) {
+            count++;
+            since = Math.min(since, object.sinceSeconds());
+            about = Math.max(about, object.aboutSeconds());
+        }
+        return count == 0
+                ? ""
+                : String.format(Locale.ROOT, "cold_objects %d\ncold_since %d\ncold_until %d\n", count, since, about);
+    }
+
+    /** Keeps other users out of the store, or logs why that fails, once for each reason. */
+    void keepPrivate() {
+        String failure = "chmod does not help";
+        lock.lock();
+        try {
+            if (!store.exposure().isEmpty()) {
+                try {
+                    store.makePrivate();
+                } catch (IOException e) {
+                    store.checkPresent();
+                    failure = Reason.of(e);
+                }
+            }
+            String now = store.exposure();
+            if (!now.isEmpty() && !now.equals(exposure)) {
+                log.problem("cannot make the store private (" + failure + "), so " + ArchiveTrouble.exposed(now));
+            }
+            exposure = now;
+        } catch (IOException e) {
+            // the store does not answer, which its next use reports
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.scoutfs.archive.copy.BusyNames;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.catalog.CatalogEntries;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.catalog.CatalogRecord;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.fs.Modes;
+import org.scoutfs.libc.NameText;
+
+/** Collects from the records of a state the files whose contents a store lacks, within bounds. One thread. */
+final class UnsavedFiles {
+    private static final int MAX_FILES = 10_000;
+    private static final long MAX_BYTES = 32 << 20;
+
+    private final ArchiveStore store;
+    private final BusyNames names;
+    private final Set<Long> watched;
+    private final Set<Long> filled = new HashSet<>();
+
+    /** Not archived at their present version. */
+    private final Set<Long> changed = new LinkedHashSet<>();
+
+    /** Not archived at any version. */
+    private final Map<Long, CatalogInode> unfilled = new HashMap<>();
+
+    private final Set<CatalogRecord> entries = new TreeSet<>(CatalogRecord.ORDER);
+    private long bytes;
+
+    UnsavedFiles(ArchiveStore store, BusyNames names) {
+        this.store = store;
+        this.names = names;
+        this.watched = names.watched();
+    }
+
+    /** A later record replaces an earlier one. */
+    void add(CatalogRecord record) throws FsException {
+        if (record.kind() == CatalogRecord.Kind.ENTRIES) {
+            entries.remove(record);
+            if (fits(record)) {
+                entries.add(record);
+            }
+        } else if (record.kind() == CatalogRecord.Kind.INODE) {
+            add(record, CatalogInode.decode(record.value()));
+        }
+    }
+
+    private boolean fits(CatalogRecord record) {
+        if (bytes >= MAX_BYTES) {
+            return false;
+        }
+        bytes += record.value().length;
+        return true;
+    }
+
+    private void add(CatalogRecord record, CatalogInode inode) {
+        long ino = record.ino();
+        InodeItem item = inode.item();
+        changed.remove(ino);
+        unfilled.remove(ino);
+        if (!Modes.isRegular(item.mode()) || item.size() == 0 || item.nlink() == 0) {
+            return;
+        }
+        ArchiveRecord archived = ArchiveRecord.of(ino, inode, store);
+        if ((archived == null || !archived.covers(item)) && changed.size() < MAX_FILES) {
+            changed.add(ino);
+        }
+        if (archived != null || ArchiveRecord.interim(ino, inode, store) != null) {
+            if (watched.contains(ino)) {
+                filled.add(ino);
+            }
+        } else if (unfilled.size() < MAX_FILES && fits(record)) {
+            unfilled.put(ino, inode);
+        }
+    }
+
+    List<Long> changed() {
+        return List.copyOf(changed);
+    }
+
+    /** Gives the state interim copies of names that are replaced all the time. */
+    void saveBusyNames(CatalogKeeper state) throws FsException, IOException {
+        names.filled(filled);
+        if (unfilled.isEmpty()) {
+            return;
+        }
+        // by position: an entry that was read before its name was replaced comes first
+        Map<BusyNames.Name, Long> inos = new LinkedHashMap<>();
+        for (CatalogRecord record : entries) {
+            for (CatalogEntries.Entry entry :
+                    CatalogEntries.decode(record.value()).entries()) {
+                if (unfilled.containsKey(entry.ino())) {
+                    inos.put(new BusyNames.Name(record.ino(), NameText.decode(entry.name())), entry.ino());
+                }
+            }
+        }
+        for (Map.Entry<BusyNames.Name, Long> name : inos.entrySet()) {
+            long ino = name.getValue();
+            CatalogInode saved = names.unfilled(name.getKey(), ino, Objects.requireNonNull(unfilled.get(ino)));
+            if (saved != null) {
+                state.replace(new CatalogRecord(ino, CatalogRecord.Kind.INODE, 0, saved.encode()));
+            }
+        }
+    }
+}

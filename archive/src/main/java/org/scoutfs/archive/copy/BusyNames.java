@@ -1,0 +1,120 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.FileVersion;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Saves names under which one new file follows another, as when a program saves by rename, so fast that none lives
+ * until its copy is recorded. A name that two states have with different files and no contents is opened by name. What
+ * it has then is stored as the interim copy of the file that the state has under that name. One thread.
+ */
+public final class BusyNames {
+    private static final int MAX_NAMES = 10_000;
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final Settling settling;
+    private final boolean once;
+    private final HostClock clock;
+    private final Copier copier;
+
+    /** Names that were last seen without contents, the least recently seen first. */
+    private final SequencedMap<Name, Seen> names = new LinkedHashMap<>();
+
+    /** A name in a directory. */
+    public record Name(long directory, String text) {}
+
+    private record Seen(long ino, long sinceNanos) {}
+
+    BusyNames(
+            Volume volume, ArchiveStore store, Settling settling, boolean once, HostClock clock, BooleanSupplier stop) {
+        this.volume = volume;
+        this.store = store;
+        this.settling = settling;
+        this.once = once;
+        this.clock = clock;
+        this.copier = new Copier(store, stop);
+    }
+
+    /** The files that are watched: each was the last one of its name. */
+    public Set<Long> watched() {
+        return names.values().stream().map(Seen::ino).collect(Collectors.toSet());
+    }
+
+    /** Some of them have got contents. */
+    public void filled(Set<Long> inos) {
+        names.values().removeIf(seen -> inos.contains(seen.ino));
+    }
+
+    /**
+     * A state is about to have a file of which the store has nothing.
+     *
+     * @return the file with an interim copy; null if it gets none
+     * @throws IOException if the store does not answer
+     */
+    public @Nullable CatalogInode unfilled(Name name, long ino, CatalogInode inode) throws IOException {
+        long now = clock.nanoTime();
+        Seen before = names.remove(name);
+        long since = before == null ? now : before.sinceNanos;
+        long size = inode.item().size();
+        boolean busy = before != null
+                && before.ino != ino
+                && (size <= PackWriter.FILE_BYTES || now - since >= settling.overdueNanos(size, true));
+        CatalogInode saved = busy || once && !volume.isOpenable(ino) ? save(name, ino, inode) : null;
+        names.put(name, new Seen(ino, saved == null ? since : clock.nanoTime()));
+        if (names.size() > MAX_NAMES) {
+            names.pollFirstEntry();
+        }
+        return saved;
+    }
+
+    private @Nullable CatalogInode save(Name name, long ino, CatalogInode inode) throws IOException {
+        InodeItem item = inode.item();
+        try (VolumeFile file =
+                volume.open(volume.lookup(name.directory, NameText.encode(name.text)), Volume.Access.READ_DEVICE)) {
+            VolumeFile.State state = file.state();
+            // The contents get the owner and permissions of the state's file, so they must be the same.
+            if (!file.owner().equals(new VolumeFile.Owner(item.uid(), item.gid(), item.mode()))
+                    || state.size() == 0
+                    || state.offline() > 0) {
+                return null;
+            }
+            FileVersion read = Copier.version(ino, state);
+            Place place = copier.copy(
+                    new FileVersion(ino, item.dataVersion(), read.size(), read.holeBytes(), read.mtime()), file, false);
+            if (place == null) {
+                return null;
+            }
+            List<CatalogInode.Xattr> xattrs = new ArrayList<>(inode.xattrs());
+            byte[] attribute = NameText.encode(ArchiveRecord.interimName(store));
+            xattrs.removeIf(xattr -> Arrays.equals(xattr.name(), attribute));
+            xattrs.add(new CatalogInode.Xattr(
+                    attribute, NameText.encode(new ArchiveRecord(store, place, state, clock).text())));
+            return inode.withXattrs(xattrs);
+        } catch (FsException | ObjectException e) {
+            // gone, or refused: the next state tries again, and the archiver reports what is wrong with a file
+            return null;
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package org.scoutfs.archive.copy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.host.HostClock;
+
+/** Files behind the position that are not archived yet, and when each is tried again. One thread. */
+final class PendingFiles {
+    /** More failed files are not listed, but {@linkplain SkippedFiles skipped}. */
+    static final int MAX_FAILED = 10_000;
+
+    /** With those that wait. */
+    static final int MAX_FILES = 2 * MAX_FAILED;
+
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_DOUBLINGS = 6;
+
+    private final HostClock clock;
+    private final SortedMap<Long, Retry> files = new TreeMap<>();
+    private int failed;
+
+    /** @param failures in a row; 0 if the file only waits */
+    private record Retry(long nanos, int failures) {}
+
+    PendingFiles(HostClock clock) {
+        this.clock = clock;
+    }
+
+    boolean contains(long ino) {
+        return files.containsKey(ino);
+    }
+
+    int size() {
+        return files.size();
+    }
+
+    int failed() {
+        return failed;
+    }
+
+    SortedSet<Long> all() {
+        return new TreeSet<>(files.keySet());
+    }
+
+    List<Long> due() {
+        long now = clock.nanoTime();
+        return files.entrySet().stream()
+                .filter(file -> now - file.getValue().nanos >= 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Nothing is wrong with the file. */
+    void retryIn(long ino, long nanos) {
+        put(ino, new Retry(clock.nanoTime() + nanos, 0));
+    }
+
+    /**
+     * The file is tried again in a minute.
+     *
+     * @param costly whether that may copy much: then each failure doubles the time, up to about an hour
+     * @return false if there is no room for it
+     */
+    boolean retryFailed(long ino, boolean costly) {
+        Retry before = files.get(ino);
+        if (before == null && failed >= MAX_FAILED) {
+            return false;
+        }
+        int failures = before == null || !costly ? 0 : Math.min(before.failures, MAX_DOUBLINGS);
+        put(ino, new Retry(clock.nanoTime() + (RETRY_NANOS << failures), failures + 1));
+        return true;
+    }
+
+    private void put(long ino, Retry retry) {
+        remove(ino);
+        files.put(ino, retry);
+        failed += retry.failures > 0 ? 1 : 0;
+    }
+
+    void remove(long ino) {
+        Retry before = files.remove(ino);
+        failed -= before != null && before.failures > 0 ? 1 : 0;
+    }
+}

@@ -1,0 +1,48 @@
+package org.scoutfs.archive.copy;
+
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.volume.VolumeFile;
+
+/**
+ * What became of one file.
+ *
+ * @param small only if it is {@link Outcome#PACKED}
+ * @param waitNanos only if it is {@link Outcome#WAITING}
+ */
+record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos) {
+    enum Outcome {
+        ARCHIVED,
+        /** Read, and to be put into a pack. */
+        PACKED,
+        /** Nothing to do. */
+        CURRENT,
+        /** It has not settled. */
+        WAITING,
+        /** To be copied beside the others, which do not wait for it. */
+        LARGE,
+        /** It changed while it was copied, and the store has nothing new of it. */
+        CHANGED,
+        /** It changed, and the store has an interim copy. */
+        INTERIM,
+        /** It has no name, but may get one without another change of its contents. */
+        NAMELESS,
+        /** It is offline, and the copy that it has to come from is cold. */
+        COLD,
+        /** This file cannot be archived now. */
+        FAILED,
+        STOPPED
+    }
+
+    static Result of(Outcome outcome) {
+        return new Result(outcome, null, 0);
+    }
+
+    static Result waiting(long nanos) {
+        return new Result(Outcome.WAITING, null, nanos);
+    }
+
+    static Result packed(long ino, VolumeFile.State state, PackWriter.Encoded object) {
+        return new Result(Outcome.PACKED, new Packer.Small(ino, state, object), 0);
+    }
+}

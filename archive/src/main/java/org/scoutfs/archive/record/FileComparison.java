@@ -1,0 +1,67 @@
+package org.scoutfs.archive.record;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+
+/**
+ * Compares the contents of a file on the data device with the checksums of its copy. Reads no contents of the store.
+ */
+public final class FileComparison {
+    private static final long PART = ArchiveStore.PART_BYTES;
+
+    private FileComparison() {}
+
+    /** Called before each part is read. */
+    @FunctionalInterface
+    public interface Progress {
+        /** @return whether to go on */
+        boolean before(long bytes) throws FsException, InterruptedException;
+    }
+
+    /**
+     * The first bytes that differ; null if none do, or if the comparison was ended. The caller checks afterwards that
+     * the file has not changed.
+     *
+     * @param file online, and opened to read past the cache
+     * @throws org.scoutfs.archive.storage.ObjectException if the checksums cannot be had
+     */
+    public static VolumeFile.@Nullable Range firstDifference(
+            VolumeFile file, ArchiveStore store, ArchiveRecord record, Progress progress)
+            throws FsException, IOException, InterruptedException {
+        long size = record.size();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(Math.min(PART, size)), VolumeFile.BLOCK);
+            if (size <= PackWriter.FILE_BYTES) {
+                boolean same = !progress.before(size)
+                        || file.readFully(0, buffer, size) && record.object().isOf(buffer.asSlice(0, size));
+                return same ? null : new VolumeFile.Range(0, size);
+            }
+            try (StoredObject object = store.openTable(record.place())) {
+                for (long part = next(file, object, 0); part < object.endPart(); part = next(file, object, part + 1)) {
+                    long bytes = Math.min(PART, size - part * PART);
+                    if (!progress.before(bytes)) {
+                        return null;
+                    }
+                    if (!file.readFully(part * PART, buffer, bytes)
+                            || !object.matches(part, buffer.asSlice(0, bytes))) {
+                        return new VolumeFile.Range(part * PART, part * PART + bytes);
+                    }
+                }
+                return null;
+            }
+        }
+    }
+
+    /** The first part at or after one that is not a hole in both. */
+    private static long next(VolumeFile file, StoredObject object, long part) throws FsException {
+        long data = part < object.endPart() ? file.nextData(part * PART) : -1;
+        return Math.min(object.nextStored(part), data < 0 ? object.endPart() : data / PART);
+    }
+}

@@ -1,0 +1,236 @@
+package org.scoutfs.archive.record;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.RepairMark;
+import org.scoutfs.host.Host;
+
+/**
+ * Ties what a store knows of a volume to one history of that volume. Seqs, inode numbers and versions come again when a
+ * volume goes back to a snapshot, so they cannot show that. A random token does: the volume gets a new one durably,
+ * then the store gets it too, together with the position. A volume that lacks the store's token lacks changes that the
+ * store has seen, and a new history begins: all files are checked, and the catalog starts with a complete state.
+ *
+ * <p>A token locks the root directory for all hosts, so it is {@linkplain #confirm renewed} once a minute and before
+ * each state, not with each position. An agent that takes over goes on from the position of the last token.
+ *
+ * <p>For the agent with the store's lock. All threads.
+ */
+public final class History {
+    /** An attribute of the root directory, with the id of the store behind it: the latest tokens. */
+    private static final String TOKENS = CatalogKeeper.ROOT_MARKS + "history.";
+
+    /** Several, since an agent may die between volume and store, and two may believe that they have the lock. */
+    private static final int KEPT_TOKENS = 4;
+
+    private static final int KEPT_BEGINS = 1000;
+    private static final long CONFIRM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final Host host;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Changed under the lock. Null: not begun, or no longer this agent's. */
+    private volatile @Nullable StoreHistory confirmed;
+
+    private volatile StorePosition position = StorePosition.START;
+    private volatile long confirmedNanos;
+
+    public History(Volume volume, ArchiveStore store, Host host) {
+        this.volume = volume;
+        this.store = store;
+        this.host = host;
+    }
+
+    /** Why a store does not follow the present history of its volume, as a phrase; null if it does. Changes nothing. */
+    public static @Nullable String whyBroken(Volume volume, ArchiveStore store) throws FsException, IOException {
+        return whyBroken(volume, store, StoreHistory.read(store.storage()));
+    }
+
+    private static @Nullable String whyBroken(Volume volume, ArchiveStore store, @Nullable StoreHistory stored)
+            throws FsException, IOException {
+        List<String> tokens = tokens(volume, store);
+        if (!repair(volume).equals(stored == null ? "none" : stored.repair())) {
+            return "the volume was repaired";
+        }
+        if (StoreHistory.DAMAGED.equals(stored)) {
+            return "the store's record of its history is damaged";
+        }
+        // Without a token only the seqs can show it. An agent that died in its first minute has left one in the volume.
+        boolean follows = stored == null
+                ? tokens.size() <= 1 && Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
+                : tokens.contains(stored.token());
+        return follows ? null : "the volume went back to a snapshot, or was restored";
+    }
+
+    /** Where the next agent goes on, or the present one is. Changes nothing. */
+    public static StorePosition position(Volume volume, ArchiveStore store) throws FsException, IOException {
+        StoreHistory stored = StoreHistory.read(store.storage());
+        if (whyBroken(volume, store, stored) != null) {
+            return StorePosition.START;
+        }
+        return stored == null || store.isLocked() ? store.position() : resumed(store, stored);
+    }
+
+    private static StorePosition resumed(ArchiveStore store, StoreHistory stored) throws IOException {
+        StorePosition saved = store.position();
+        return saved.isBefore(stored.position()) ? saved : stored.position();
+    }
+
+    private static String attribute(ArchiveStore store) {
+        return TOKENS + HexFormat.of().toHexDigits(store.id());
+    }
+
+    private static List<String> tokens(Volume volume, ArchiveStore store) throws FsException {
+        String text = rootAttribute(volume, attribute(store));
+        return text == null ? List.of() : List.of(text.split(" ", -1));
+    }
+
+    private static String repair(Volume volume) throws FsException {
+        String text = rootAttribute(volume, RepairMark.NAME);
+        return text == null ? "none" : "=" + text.replaceAll("\\W", "_");
+    }
+
+    private static @Nullable String rootAttribute(Volume volume, String name) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return root.record(name);
+        }
+    }
+
+    /**
+     * Called by an agent that has got the store's lock.
+     *
+     * @return why a new history begins; null if the last one goes on
+     */
+    public @Nullable String begin() throws FsException, IOException {
+        lock.lock();
+        try {
+            confirmed = null;
+            store.checkOwner();
+            StoreHistory stored = StoreHistory.read(store.storage());
+            String broken = whyBroken(volume, store, stored);
+            List<Integer> begins = new ArrayList<>(stored == null ? List.of() : stored.begins());
+            if (broken != null) {
+                CatalogState latest = new Catalog(store.storage(), host.clock()).latest();
+                begins.add(latest == null ? 0 : latest.number() + 1);
+            }
+            StorePosition from =
+                    broken != null ? StorePosition.START : stored == null ? store.position() : resumed(store, stored);
+            position = from;
+            write(
+                    broken == null && stored != null ? stored.token() : null,
+                    repair(volume),
+                    begins.subList(Math.max(0, begins.size() - KEPT_BEGINS), begins.size()));
+            if (!from.equals(store.position())) {
+                store.savePosition(from);
+            }
+            return broken;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** False before {@link #begin}, and after another agent has begun a history of another volume. */
+    public boolean isBegun() {
+        return confirmed != null;
+    }
+
+    /** The store's lock is no longer this agent's. */
+    public void end() {
+        confirmed = null;
+    }
+
+    private StoreHistory present() throws IOException {
+        StoreHistory present = confirmed;
+        if (present == null) {
+            throw new IOException("another agent has archived into " + store.location() + " meanwhile");
+        }
+        return present;
+    }
+
+    /** States of the catalog with a lower number are of earlier histories. */
+    public int firstState() throws IOException {
+        return present().firstState();
+    }
+
+    /** As it was last saved. */
+    public StorePosition position() {
+        return position;
+    }
+
+    /** First the records, then the position that relies on them. */
+    public void save(StorePosition next) throws FsException, IOException {
+        volume.sync();
+        lock.lock();
+        try {
+            StoreHistory _ = present();
+            store.savePosition(next);
+            position = next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Confirms a position that has moved, if the last token is a minute old or the agent is about to end. */
+    public void confirmPosition(boolean now) throws FsException, IOException {
+        if (!position.equals(present().position())
+                && (now || host.clock().nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
+            confirm();
+        }
+    }
+
+    /** From here on a volume that lacks anything that was read from it before this call is recognised. */
+    public void confirm() throws FsException, IOException {
+        lock.lock();
+        try {
+            StoreHistory own = present();
+            store.checkOwner();
+            StoreHistory stored = StoreHistory.read(store.storage());
+            if (stored == null || whyBroken(volume, store, stored) != null || stored.firstState() != own.firstState()) {
+                confirmed = null;
+                throw new IOException(store.location() + " no longer follows the history of this volume");
+            }
+            write(stored.token(), own.repair(), own.begins());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** @param before the store's token if its history goes on: the volume keeps it, however often this call fails */
+    private void write(@Nullable String before, String repair, List<Integer> begins) throws FsException, IOException {
+        String token = HexFormat.of().toHexDigits(host.random().nextLong());
+        String tokens = Stream.concat(
+                        Stream.of(token),
+                        before == null
+                                ? Stream.empty()
+                                : Stream.concat(Stream.of(before), tokens(volume, store).stream()))
+                .distinct()
+                .limit(KEPT_TOKENS)
+                .collect(Collectors.joining(" "));
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            root.setRecord(attribute(store), tokens);
+        }
+        volume.sync();
+        StoreHistory next = new StoreHistory(token, repair, begins, position);
+        next.write(store.storage());
+        confirmed = next;
+        confirmedNanos = host.clock().nanoTime();
+    }
+}

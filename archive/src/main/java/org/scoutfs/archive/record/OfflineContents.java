@@ -1,0 +1,62 @@
+package org.scoutfs.archive.record;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.OfflineVersion;
+import org.scoutfs.format.Timespec;
+
+/**
+ * What a file was when its offline blocks were released. Nothing changes what an offline block holds, so the file's
+ * record of that version names their contents.
+ */
+public record OfflineContents(long version, long size, Timespec mtime) {
+    /** The present version, unless the file has changed while blocks were offline. */
+    public static OfflineContents of(long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores)
+            throws FsException {
+        OfflineContents present = new OfflineContents(state.version(), state.size(), state.mtime());
+        OfflineContents archived = lastArchived(ino, file, state, stores);
+        if (archived != null && archived.version == state.version()) {
+            return present;
+        }
+        OfflineVersion noted = OfflineVersion.parse(file.record(OfflineVersion.NAME));
+        if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
+            return present;
+        }
+        // A later version was archived, so it was online. The kernel module has released it and left the attribute.
+        return archived != null && isBefore(noted.version(), archived.version)
+                ? archived
+                : new OfflineContents(noted.version(), noted.size(), noted.mtime());
+    }
+
+    /** The latest version that a store has of a file; null if none has any. */
+    public static @Nullable OfflineContents lastArchived(
+            long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores) throws FsException {
+        OfflineContents archived = null;
+        for (ArchiveStore store : stores) {
+            ArchiveRecord record = ArchiveRecord.of(ino, file, store);
+            if (record != null
+                    && !isBefore(state.version(), record.version())
+                    && (archived == null || isBefore(archived.version, record.version()))) {
+                archived = new OfflineContents(record.version(), record.size(), record.mtime());
+            }
+        }
+        return archived;
+    }
+
+    /**
+     * Whether the file's own record is of these contents although its version is earlier: the file has only grown by
+     * fallocate, on a mount that keeps no {@link OfflineVersion}.
+     */
+    public boolean grewSince(ArchiveRecord record) {
+        return isBefore(record.version(), version)
+                && record.size() < size
+                && record.mtime().equals(mtime);
+    }
+
+    private static boolean isBefore(long version, long other) {
+        return Long.compareUnsigned(version, other) < 0;
+    }
+}

@@ -1,0 +1,24 @@
+package org.scoutfs.archive.report;
+
+import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.scoutfs.error.FsException;
+
+/** Results of the threads of an executor. */
+public final class Tasks {
+    private Tasks() {}
+
+    /** What a task has made, or has thrown. */
+    public static <T> T await(Future<T> future) throws FsException, IOException, InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            switch (e.getCause()) {
+                case FsException fs -> throw fs;
+                case IOException io -> throw io;
+                case null, default -> throw new IllegalStateException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** The bytes of an object, whose failures are {@link ArchiveStore#classify classified}. */
+record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectBytes {
+    @Override
+    public String where() {
+        return bytes.where();
+    }
+
+    @Override
+    public long size() throws IOException {
+        try {
+            return bytes.size();
+        } catch (IOException e) {
+            throw store.classify(where(), e);
+        }
+    }
+
+    @Override
+    public boolean read(ByteBuffer to, long position) throws IOException {
+        try {
+            return bytes.read(to, position);
+        } catch (IOException e) {
+            throw store.classify(where(), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        bytes.close();
+    }
+}

@@ -1,0 +1,33 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/** How the contents of files are arranged in a storage. All threads. */
+interface Layout {
+    /** The extended attribute in which files say where they are. */
+    String recordName();
+
+    /** Begins an object of its own for a file. */
+    ObjectWriter write(FileVersion file) throws IOException;
+
+    /** Reads nothing yet, or throws {@link DamagedObjectException} if the object is missing. */
+    ObjectBytes open(Place place) throws IOException;
+
+    /** As {@link #open}, with the table from a copy that needs no restore where there is one. */
+    default ObjectBytes openTable(Place place) throws IOException {
+        return open(place);
+    }
+
+    /**
+     * The object of the storage that has these contents now.
+     *
+     * @throws DamagedObjectException if it is missing, or is not what was written as far as that shows without reading
+     */
+    ObjectStorage.Info inspect(Place place) throws IOException;
+
+    /** The latest object with the number and version of a file, whatever its contents; null if there is none. */
+    @Nullable
+    Place search(long ino, long version) throws IOException;
+}

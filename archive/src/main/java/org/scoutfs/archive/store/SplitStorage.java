@@ -1,0 +1,132 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/** Control data in one storage and contents in another, which may take nothing but cold objects. */
+final class SplitStorage implements ObjectStorage {
+    private final ObjectStorage control;
+    private final ObjectStorage contents;
+
+    /** Both are closed with this. */
+    SplitStorage(ObjectStorage control, ObjectStorage contents) {
+        this.control = control;
+        this.contents = contents;
+    }
+
+    private ObjectStorage of(String name) {
+        return CONTENTS.stream().anyMatch(name::startsWith) ? contents : control;
+    }
+
+    /** The directories among both. */
+    List<Path> directories() {
+        return Stream.of(control.directory(), contents.directory())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Override
+    public String location() {
+        return control.location();
+    }
+
+    @Override
+    public @Nullable Path directory() {
+        return control.directory();
+    }
+
+    @Override
+    public Upload create(String name, long expectedBytes) throws IOException {
+        return of(name).create(name, expectedBytes);
+    }
+
+    @Override
+    public void put(String name, byte[] bytes) throws IOException {
+        of(name).put(name, bytes);
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+        return of(name).get(name);
+    }
+
+    @Override
+    public void read(String name, long position, ByteBuffer to) throws IOException {
+        of(name).read(name, position, to);
+    }
+
+    @Override
+    public void orderRestore(String name) throws IOException {
+        of(name).orderRestore(name);
+    }
+
+    @Override
+    public void makeDurable(String name) throws IOException {
+        of(name).makeDurable(name);
+    }
+
+    @Override
+    public String keepsDeleted() throws IOException {
+        return contents.keepsDeleted();
+    }
+
+    @Override
+    public @Nullable Info info(String name) throws IOException {
+        return of(name).info(name);
+    }
+
+    @Override
+    public void forEach(String prefix, Visitor visitor) throws IOException {
+        of(prefix).forEach(prefix, visitor);
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+        for (ObjectStorage storage : List.of(contents, control)) {
+            List<String> some =
+                    names.stream().filter(name -> of(name) == storage).toList();
+            if (!some.isEmpty()) {
+                storage.delete(some);
+            }
+        }
+    }
+
+    @Override
+    public List<ColdObjectException> awaited() {
+        return contents.awaited();
+    }
+
+    @Override
+    public @Nullable Held tryLock(String name) throws IOException {
+        return control.tryLock(name);
+    }
+
+    @Override
+    public boolean isLocked(String name) throws IOException {
+        return control.isLocked(name);
+    }
+
+    @Override
+    public long removeLeftovers() throws IOException {
+        return control.removeLeftovers() + contents.removeLeftovers();
+    }
+
+    @Override
+    public boolean isFull() throws IOException {
+        return control.isFull() || contents.isFull();
+    }
+
+    @Override
+    public void close() {
+        control.close();
+        contents.close();
+    }
+}

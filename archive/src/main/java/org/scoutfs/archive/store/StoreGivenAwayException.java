@@ -1,0 +1,12 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+
+/** A store belongs to another volume now, which was restored from it. */
+public final class StoreGivenAwayException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    StoreGivenAwayException(String location, long fsid) {
+        super("%s belongs to the volume with fsid %016x now".formatted(location, fsid));
+    }
+}

@@ -1,0 +1,81 @@
+package org.scoutfs.archive.store;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/**
+ * Which history of its volume a store follows: the object {@code history}.
+ *
+ * <pre>
+ * scoutfs-history 1
+ * token HEX            random; the volume had it durably before this was written
+ * repair TEXT          the volume's mark of its last repair, or "none"
+ * begins N N ...       the numbers of the catalog's states with which the histories after the first begin
+ * SEQ INO ...          the position when the volume got the token, as in the object "position"
+ * crc32c HEX           of all lines before
+ * </pre>
+ */
+public record StoreHistory(String token, String repair, List<Integer> begins, StorePosition position) {
+    /** Stands for an object that cannot be read. No volume has its token. */
+    public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
+
+    private static final String NAME = "history";
+    private static final Pattern TEXT = Pattern.compile(
+            "(scoutfs-history 1\ntoken (\\S+)\nrepair (\\S+)\nbegins([ \\d]*)\n(.*\n))crc32c (\\p{XDigit}{8})\n",
+            Pattern.DOTALL);
+
+    public StoreHistory {
+        begins = List.copyOf(begins);
+    }
+
+    /** States of the catalog with a lower number are of earlier histories. */
+    public int firstState() {
+        return begins.isEmpty() ? 0 : begins.getLast();
+    }
+
+    /** Whether two states of the catalog are of one history: only then does an inode number mean one file in both. */
+    public boolean isSame(int state, int other) {
+        return begins.stream().allMatch(begin -> state < begin == other < begin);
+    }
+
+    /** Null if no agent of this release has archived into the store yet. */
+    public static @Nullable StoreHistory read(ObjectStorage storage) throws IOException {
+        Matcher m;
+        try {
+            m = TEXT.matcher(new String(storage.get(NAME), US_ASCII));
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+        if (!m.matches() || !checksum(m.group(1)).equals(m.group(6))) {
+            return DAMAGED;
+        }
+        List<Integer> begins = Arrays.stream(m.group(4).split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .map(Integer::valueOf)
+                .toList();
+        return new StoreHistory(m.group(2), m.group(3), begins, StorePosition.parse(m.group(5)));
+    }
+
+    public void write(ObjectStorage storage) throws IOException {
+        String lines = "scoutfs-history 1\ntoken " + token + "\nrepair " + repair + "\nbegins"
+                + begins.stream().map(number -> " " + number).collect(Collectors.joining()) + "\n" + position.text();
+        storage.put(NAME, (lines + "crc32c " + checksum(lines) + "\n").getBytes(US_ASCII));
+    }
+
+    private static String checksum(String text) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(US_ASCII));
+        return HexFormat.of().toHexDigits((int) crc.getValue());
+    }
+}

@@ -1,0 +1,15 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.error.Reason;
+
+/** The store answers, but an object of it cannot be read now. It may be sound, so a later attempt may succeed. */
+public final class UnreadableObjectException extends ObjectException {
+    private static final long serialVersionUID = 1L;
+
+    UnreadableObjectException(String where, IOException cause) {
+        super("object " + where + " cannot be read: " + Reason.of(cause));
+        initCause(cause);
+    }
+}

@@ -21,8 +21,8 @@ public abstract class Pruning {
     final boolean dryRun;
 
     long kept;
-    private long removed;
-    private long removedBytes;
+    long removed;
+    long removedBytes;
 
     Pruning(
             Volume volume,

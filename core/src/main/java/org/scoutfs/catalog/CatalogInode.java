@@ -129,6 +129,10 @@ public record CatalogInode(
         return encode(2);
     }
 
+    public CatalogInode withItem(InodeItem other) {
+        return new CatalogInode(other, xattrs, target, runs);
+    }
+
     public CatalogInode withXattrs(List<Xattr> others) {
         return new CatalogInode(item, others, target, runs);
     }

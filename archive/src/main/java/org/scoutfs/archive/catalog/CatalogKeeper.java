@@ -185,7 +185,7 @@ public final class CatalogKeeper implements AutoCloseable {
         item.setMetaSeq(0);
         item.setVersion(0);
         item.setNextXattrId(0);
-        return new CatalogInode(item, inode.xattrs(), inode.target(), inode.runs()).encode();
+        return inode.withItem(item).encode();
     }
 
     /**

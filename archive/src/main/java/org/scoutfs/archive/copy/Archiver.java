@@ -136,7 +136,8 @@ public final class Archiver implements AutoCloseable {
             do {
                 large.collect(false, this::takeLarge);
                 archive(due());
-                more = rescan(at) | nextBatch(at);
+                more = rescan(at);
+                more |= nextBatch(at);
                 if (packer.isDue()) {
                     recordPack();
                 }

@@ -92,7 +92,7 @@ final class SplitStorage implements ObjectStorage {
     public void delete(Collection<String> names) throws IOException {
         for (ObjectStorage storage : List.of(contents, control)) {
             List<String> some =
-                    names.stream().filter(name -> of(name) == storage).toList();
+                    names.stream().filter(name -> of(name).equals(storage)).toList();
             if (!some.isEmpty()) {
                 storage.delete(some);
             }

@@ -25,6 +25,12 @@ public final class MountedVolume implements Volume {
     private static final long ALL_OPS = 7;
     private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
 
+    /**
+     * The number whose handle is that of the root there
+     * (spec/interfaces/file-handles-and-statfs.md#file-handles-through-fuse).
+     */
+    private static final long ROOT_THROUGH_FUSE = 1L << 32;
+
     private final IoctlFile root;
     private final String path;
     private final StatfsMore ids;
@@ -58,14 +64,14 @@ public final class MountedVolume implements Volume {
 
     @Override
     public long changeSeq(long ino) throws FsException {
-        try (IoctlFile file = root.openInode(ino, OpenFlags.O_RDONLY)) {
+        try (IoctlFile file = openToRead(ino)) {
             return file.statMore().metaSeq();
         }
     }
 
     @Override
     public long lookup(long directory, byte[] name) throws FsException {
-        try (IoctlFile parent = root.openInode(directory, OpenFlags.O_RDONLY)) {
+        try (IoctlFile parent = openToRead(directory)) {
             FileCalls.Stat found = FileCalls.stat(parent, name);
             if (!found.isRegular()) {
                 throw new FsException(Errno.ENOENT);
@@ -101,7 +107,7 @@ public final class MountedVolume implements Volume {
 
     private VolumeFile openByNumber(long ino, Access access) throws FsException {
         if (access == Access.READ) {
-            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDONLY), false);
+            return new MountedFile(this, openToRead(ino), false);
         }
         if (access == Access.READ_DEVICE) {
             return new MountedFile(this, openPastCache(ino), false);
@@ -113,7 +119,18 @@ public final class MountedVolume implements Volume {
                 throw e;
             }
             // it is being executed: nobody may open it for writing, but blocks can be moved into it
-            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDONLY), true);
+            return new MountedFile(this, openToRead(ino), true);
+        }
+    }
+
+    private IoctlFile openToRead(long ino) throws FsException {
+        try {
+            return root.openInode(ino, OpenFlags.O_RDONLY);
+        } catch (FsException e) {
+            if (ino != ROOT || e.errno() != Errno.ESTALE) {
+                throw e;
+            }
+            return root.openInode(ROOT_THROUGH_FUSE, OpenFlags.O_RDONLY);
         }
     }
 
@@ -125,7 +142,7 @@ public final class MountedVolume implements Volume {
                 throw e;
             }
             // a mount that has no such reads, or no regular file
-            return root.openInode(ino, OpenFlags.O_RDONLY);
+            return openToRead(ino);
         }
     }
 

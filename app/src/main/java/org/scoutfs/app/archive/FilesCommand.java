@@ -1,5 +1,6 @@
 package org.scoutfs.app.archive;
 
+import com.google.errorprone.annotations.MustBeClosed;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -105,19 +106,22 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
     }
 
     private void visitAll(Path directory, Action action) throws FsException, IOException, InterruptedException {
-        DirectoryStream<Path> entries;
-        try {
-            entries = Files.newDirectoryStream(directory);
-        } catch (IOException e) {
-            failed("cannot list " + NameText.of(directory) + ": " + Reason.of(e));
-            return;
-        }
-        try (entries) {
+        try (DirectoryStream<Path> entries = list(directory)) {
             for (Path entry : entries) {
                 visit(entry, false, action);
             }
         } catch (DirectoryIteratorException e) {
             failed("cannot list " + NameText.of(directory) + ": " + Reason.of(Objects.requireNonNull(e.getCause())));
+        }
+    }
+
+    /** Fails as its iterator does: an {@link IOException} in the caller is a failure of the store. */
+    @MustBeClosed
+    private static DirectoryStream<Path> list(Path directory) {
+        try {
+            return Files.newDirectoryStream(directory);
+        } catch (IOException e) {
+            throw new DirectoryIteratorException(e);
         }
     }
 

@@ -133,6 +133,11 @@ public record CatalogInode(
         return new CatalogInode(other, xattrs, target, runs);
     }
 
+    /** Of a regular file that gets other contents: the holes were those of the former ones. */
+    public CatalogInode withoutHoles() {
+        return new CatalogInode(item, xattrs, target, null);
+    }
+
     public CatalogInode withXattrs(List<Xattr> others) {
         return new CatalogInode(item, others, target, runs);
     }

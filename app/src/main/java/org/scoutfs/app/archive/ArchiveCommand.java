@@ -29,7 +29,9 @@ import picocli.CommandLine.Spec;
             ReleaseCommand.class,
             StageCommand.class,
             LogCommand.class,
+            LsCommand.class,
             RestoreCommand.class,
+            AdoptCommand.class,
             PruneCommand.class
         })
 public final class ArchiveCommand extends CommandWithHelp implements Runnable {
@@ -40,6 +42,7 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "name what to do: init, run, status, verify, release, stage, log, restore, prune");
+                spec.commandLine(),
+                "name what to do: init, run, status, verify, release, stage, log, ls, restore, adopt, prune");
     }
 }

@@ -1,21 +1,20 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.catalog.CatalogInode;
-import org.scoutfs.common.Failures;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.common.Advice;
 import org.scoutfs.common.output.ListingCommand;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "",
             "A line for each state in which it had other attributes or contents than before: time, type and mode,"
                     + " owner, group, size, time of the last change of contents, and whether the contents are in the"
-                    + " store.",
+                    + " store: archived, not archived, or an interim copy of a file that was in use.",
             "",
             "Example:",
             "  scoutfs archive log --store /mnt/tape /projects/report.tar"
@@ -49,17 +48,16 @@ public final class LogCommand extends ListingCommand {
     private String path;
 
     @Override
-    protected void list(Output out) throws FsException, IOException {
-        String store = stores.names().getFirst();
+    protected void list(Output out) throws FsException {
         try (Host host = Host.system();
-                ObjectStorage storage = stores.storage(store, host)) {
-            Catalog catalog = new Catalog(storage, host.clock());
-            if (catalog.latest() == null) {
-                throw new FsException(
-                        Errno.ENOENT,
-                        "there is no catalog in '%s': name a store whose agent keeps one".formatted(store));
+                Catalogs catalogs = Catalogs.ofNames(stores, host, this::remark)) {
+            List<PathHistory.Moment> moments;
+            try {
+                moments = catalogs.use(null, (catalog, _) -> moments(catalog, Set.of()));
+            } catch (FsException e) {
+                listSound(catalogs.leastDamaged(), out);
+                throw e;
             }
-            List<PathHistory.Moment> moments = new PathHistory(catalog, names(path), LogCommand::isArchived).moments();
             if (moments.isEmpty()) {
                 throw new FsException(
                         Errno.ENOENT,
@@ -67,9 +65,21 @@ public final class LogCommand extends ListingCommand {
                                 .formatted(path));
             }
             moments.forEach(moment -> out.row(new LogRow(moment)));
+        }
+    }
+
+    private List<PathHistory.Moment> moments(Catalog catalog, Set<CatalogState> damaged)
+            throws FsException, IOException {
+        return new PathHistory(catalog, names(path), ShownInode::stored).moments(damaged);
+    }
+
+    private void listSound(Catalogs.@Nullable Damage damage, Output out) throws FsException {
+        try {
+            if (damage != null) {
+                moments(damage.catalog(), damage.states()).forEach(moment -> out.row(new LogRow(moment)));
+            }
         } catch (IOException e) {
-            Errno errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Failures.errno(e);
-            throw new FsException(errno, "cannot read the catalog: " + Reason.of(e), e);
+            // the first failure is reported
         }
     }
 
@@ -88,13 +98,17 @@ public final class LogCommand extends ListingCommand {
         return names;
     }
 
-    private static boolean isArchived(long ino, CatalogInode inode) {
-        return inode.xattrs().stream()
-                .filter(xattr -> NameText.decode(xattr.name()).startsWith(ArchiveStore.RECORD))
-                .map(xattr -> ArchiveRecord.parse(NameText.decode(xattr.value())))
-                .anyMatch(record -> record != null
-                        && record.object().ino() == ino
-                        && record.object().version() == inode.item().dataVersion()
-                        && record.size() == inode.item().size());
+    /** The entries on the way from the root to a path that a state must have. */
+    static List<Entry> find(CatalogLookup state, String path) throws FsException, IOException {
+        List<byte[]> names = names(path);
+        List<Entry> found = state.path(names);
+        if (found.size() < names.size()) {
+            throw new FsException(
+                    Errno.ENOENT,
+                    "that state has no '" + path + "'",
+                    new Advice(
+                            "name a path from the root of the volume; 'scoutfs archive log' shows when it was there"));
+        }
+        return found;
     }
 }

@@ -12,18 +12,26 @@ import org.scoutfs.app.bulk.EarlierFilesCommand;
 import org.scoutfs.app.offline.MkfsCommand;
 import org.scoutfs.app.offline.QuorumSlotText;
 import org.scoutfs.app.offline.SuperBlockCommands;
-import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.VolumeFromStore;
+import org.scoutfs.archive.restore.VolumeFromStore.Result;
+import org.scoutfs.archive.stage.BulkStage;
+import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.catalog.CatalogEntries;
-import org.scoutfs.catalog.VolumeRestore;
-import org.scoutfs.common.Advice;
+import org.scoutfs.archive.volume.EmbeddedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.common.ByteSizes;
 import org.scoutfs.common.CommandWithHelp;
-import org.scoutfs.common.Failures;
 import org.scoutfs.common.log.LogSetup;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -31,6 +39,8 @@ import org.scoutfs.format.MkfsParameters.QuorumSlot;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.mount.Mount;
+import org.scoutfs.mount.MountOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +53,10 @@ import picocli.CommandLine.Spec;
 /** {@code scoutfs archive restore}. */
 @Command(
         name = "restore",
-        exitCodeList = {"1:The command failed.", "3:With --path: names that differ were kept, and all else is restored."
+        exitCodeList = {
+            "1:The command failed.",
+            "3:All is restored but what is listed: files of a volume that could not be filled, or with --path names"
+                    + " that differ and were kept."
         },
         description = {
             "Make a lost volume anew from the store, or bring one file or directory back as it was.",
@@ -52,7 +65,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "The store then belongs to the new volume. Agents of the former one refuse it.",
+            "The store then belongs to the new volume, so the former one must not be mounted. 'scoutfs archive adopt'"
+                    + " gives it back. Each file that gets earlier contents, or none, is listed.",
             "",
             "Examples:",
             "  scoutfs archive restore --store /mnt/tape /dev/vg/meta /dev/vg/data",
@@ -77,20 +91,15 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "Bring back only this file or directory, named from the root of the volume. What is in the"
-                    + " way and differs is kept and named.")
+            description =
+                    "Bring back only this file or directory, named from the root of the volume; / is all. What is in"
+                            + " the way and differs is kept and named.")
     private @Nullable String path;
 
     @Option(names = "--into", paramLabel = "DIR", description = "With --path, make the copy in this directory.")
     private @Nullable String into;
 
-    @Option(
-            names = "--at",
-            paramLabel = "TIME",
-            converter = Moment.class,
-            description =
-                    "Restore the last state before this time, such as 2026-03-01 18:30, or 3h for three hours ago."
-                            + " Default: the latest state.")
+    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Catalogs.AT)
     private Moment.@Nullable At at;
 
     @Option(
@@ -121,8 +130,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             description = "Permit devices of less than 64 GiB.")
     private boolean allowSmall;
 
+    /** Whether this command has made a volume on the devices. */
+    private boolean formatted;
+
     @Override
-    public Integer call() throws FsException, IOException, InterruptedException {
+    public Integer call() throws FsException, InterruptedException {
         if (!slots.isEmpty()) {
             // for what is wrong with them
             List<QuorumSlot> _ = QuorumSlotText.parseAll(spec.commandLine(), slots);
@@ -137,29 +149,30 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         LogSetup.onlyProblems();
         try (Host host = Host.system()) {
-            List<ArchiveStore> opened = stores.open(host);
-            Catalog catalog = new Catalog(opened.getFirst().storage(), host.clock());
-            CatalogState state = state(catalog, opened.getFirst());
-            if (path != null && into != null) {
-                return restorePath(opened, catalog.lookup(state), path, into);
-            }
-            restoreVolume(host, opened, catalog, state);
+            List<ArchiveStore> opened = stores.openAvailable(host, this::remark);
+            Catalogs catalogs = Catalogs.ofStores(opened, stores.names().size() > 1, host, this::remark);
+            return path != null && into != null
+                    ? restorePath(host, opened, catalogs, path, into)
+                    : restoreVolume(host, opened, catalogs);
         }
-        return 0;
     }
 
-    private int restorePath(List<ArchiveStore> opened, CatalogLookup state, String from, String to)
-            throws FsException, IOException {
-        List<byte[]> names = LogCommand.names(from);
-        List<CatalogEntries.Entry> found = state.path(names);
-        if (names.isEmpty() || found.size() < names.size()) {
-            throw new FsException(
-                    Errno.ENOENT,
-                    "that state has no '" + from + "'",
-                    new Advice(
-                            "name a path from the root of the volume; 'scoutfs archive log' shows when it was there"));
-        }
-        CatalogEntries.Entry last = found.getLast();
+    private void remark(String text) {
+        spec.commandLine().getErr().println("restore: " + text);
+        spec.commandLine().getErr().flush();
+    }
+
+    private record PathPlan(RestorePlan plan, List<Entry> path) {}
+
+    private int restorePath(Host host, List<ArchiveStore> opened, Catalogs catalogs, String from, String to)
+            throws FsException {
+        PathPlan planned = catalogs.use(at, (catalog, state) -> {
+            List<Entry> found = LogCommand.find(catalog.lookup(state), from);
+            return new PathPlan(RestorePlan.ofPath(opened, catalog, state, found), found);
+        });
+        List<Entry> way = new ArrayList<>(List.of(CatalogLookup.ROOT, CatalogLookup.ROOT));
+        way.addAll(planned.path);
+        long ino = planned.plan.ino(way.get(way.size() - 2).ino(), way.getLast());
         List<String> words = new ArrayList<>();
         if (force) {
             words.add("--force");
@@ -169,59 +182,91 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         words.addAll(List.of("--", to));
         return line(
-                        new EarlierFilesCommand(new StateFiles(state, opened), last.name(), last.ino()),
+                        new EarlierFilesCommand(
+                                new StateFiles(planned.plan), way.getLast().name(), ino, host.clock()),
                         spec.commandLine().getOut())
                 .setExpandAtFiles(false)
                 .execute(words.toArray(String[]::new));
     }
 
-    private void restoreVolume(Host host, List<ArchiveStore> opened, Catalog catalog, CatalogState state)
-            throws FsException, IOException, InterruptedException {
+    /** @param unstaged whether --stage has left files offline */
+    private record Made(long fsid, CatalogState state, SuperBlock former, Result result, boolean unstaged) {}
+
+    private int restoreVolume(Host host, List<ArchiveStore> opened, Catalogs catalogs)
+            throws FsException, InterruptedException {
         AgentLog log = ArchiveTarget.log(spec);
-        requireUnused(opened.getFirst());
-        VolumeFromStore volume = new VolumeFromStore(catalog.source(state));
-        SuperBlock former = catalog.lookup(state).superBlock();
-        log.plain("restoring the volume with fsid %016x as it was at %s"
-                .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
-        makeEmpty(former.formatVersion());
-        VolumeFromStore.Filled filled = volume.fill(host, devices.getFirst(), devices.getLast(), opened, stage, log);
-        run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(former));
-        if (drill) {
-            for (ArchiveStore store : opened) {
-                store.lendTo(filled.fsid());
-            }
-        } else {
-            VolumeFromStore.giveStores(opened, state, filled.fsid(), host.clock());
+        StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened);
+        Made made = catalogs.use(at, (catalog, state) -> {
+            SuperBlock former = catalog.lookup(state).superBlock();
+            log.plain("restoring the volume with fsid %016x as it was at %s"
+                    .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
+            RestorePlan plan = RestorePlan.ofVolume(opened, catalog, state);
+            makeEmpty(former.formatVersion());
+            return fill(host, plan, former, log);
+        });
+        run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
+        log.plain(summary(made.result));
+        if (takeover != null) {
+            takeover.give(made.state, made.fsid, this::remark);
         }
-        log.plain(summary(filled.result()));
+        log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
+        return made.unstaged || made.result.empty() + made.result.damaged() > 0 ? EarlierFilesCommand.KEPT : 0;
     }
 
-    /** Agents of a living volume would lose their store. */
-    private void requireUnused(ArchiveStore store) throws FsException, IOException {
-        if (!drill && store.isLocked()) {
-            throw new FsException(
-                    Errno.EBUSY,
-                    "an agent archives into " + store.location() + ", so its volume is alive",
-                    new Advice(
-                            "to try a restore beside it use --drill; to replace that volume, stop its agents first"));
+    /** @throws IOException only if the catalog cannot be read */
+    private Made fill(Host host, RestorePlan plan, SuperBlock former, AgentLog log) throws FsException, IOException {
+        Path meta = devices.getFirst();
+        try (Mount mount = mount(host)) {
+            Volume volume =
+                    new EmbeddedVolume(host, mount, () -> FileDevice.open(meta, Access.READ_ONLY, Sharing.SHARED));
+            Result result = VolumeFromStore.fill(
+                    plan,
+                    mount.vfs(),
+                    volume,
+                    (done, all) -> log.progress(
+                            all == 0
+                                    ? "%,d inodes counted".formatted(done)
+                                    : "%,d of %,d inodes restored".formatted(done, all)),
+                    file -> log.plain(line(file)));
+            if (!drill) {
+                Handover.markSuccessor(volume, plan.stores().getFirst().fsid());
+            }
+            boolean unstaged = stage && !stageAll(host, volume, plan.stores(), log);
+            return new Made(mount.fsid(), plan.state(), former, result, unstaged);
         }
     }
 
-    private CatalogState state(Catalog catalog, ArchiveStore store) throws FsException {
-        try {
-            CatalogState state = at == null ? catalog.latest() : catalog.at(at.unixSeconds());
-            if (state != null) {
-                return state;
-            }
-            CatalogState oldest = catalog.states().stream().findFirst().orElse(null);
-            throw new FsException(
-                    Errno.ENOENT,
-                    oldest == null
-                            ? "the store " + store.location() + " has no catalog of names: no agent has kept one"
-                            : "the oldest state in " + store.location() + " is of "
-                                    + LogRow.time(oldest.unixSeconds()));
+    private Mount mount(Host host) throws FsException {
+        return Mount.open(
+                host, devices.getFirst(), devices.getLast(), MountOptions.parse("quorum_slot_nr=0,exclusive"));
+    }
+
+    private static String line(RestorePlan.Listed file) {
+        String what = switch (file.outcome()) {
+            case UNFILLED -> "empty";
+            case DAMAGED -> "unreadable";
+            default -> "restored";
+        };
+        return what + " '" + file.path() + "': " + file.outcome().text();
+    }
+
+    /** @return whether all files are online. The volume is complete without that */
+    private boolean stageAll(Host host, Volume volume, List<ArchiveStore> from, AgentLog log) throws FsException {
+        try (BulkStage all = new BulkStage(volume, new Sources(volume, from, false), host, log)) {
+            all.addAll();
+            long lost = all.finish();
+            log.plain("staged %,d files, %s; the stores lack %,d"
+                    .formatted(
+                            log.get(AgentCount.FILES_STAGED),
+                            ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)),
+                            lost));
+            return lost == 0;
         } catch (IOException e) {
-            throw new FsException(Failures.errno(e), "cannot read the catalog: " + Reason.of(e), e);
+            remark("not all files are staged, 'scoutfs archive stage --all' does the rest: " + Reason.of(e));
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FsException(Errno.EINTR, "the volume was not restored", e);
         }
     }
 
@@ -233,13 +278,14 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 Long.toString(formatVersion),
                 NameText.of(devices.getFirst()),
                 NameText.of(devices.getLast())));
-        if (force) {
+        if (force || formatted) {
             words.add("--force");
         }
         if (allowSmall) {
             words.add("--allow-small-size");
         }
         run(new MkfsCommand(), words);
+        formatted = true;
     }
 
     private List<String> quorumArguments(SuperBlock former) {
@@ -266,15 +312,15 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 .setParameterExceptionHandler(spec.commandLine().getParameterExceptionHandler());
     }
 
-    private String summary(VolumeRestore.Result result) {
-        return "restored %,d inodes with %,d names; %,d files are empty, since the store had none of their contents yet%s%n"
-                        .formatted(
-                                result.inodes(),
-                                result.entries(),
-                                result.emptied(),
-                                result.leftOut() == 0
-                                        ? ""
-                                        : "; %,d damaged records were left out".formatted(result.leftOut()))
-                + "mount it, and run 'scoutfs archive run' there: contents come when they are read";
+    private static String summary(Result result) {
+        return "restored %,d inodes with %,d names; %,d files are empty, since the store had none of their contents yet"
+                        .formatted(result.inodes(), result.names(), result.empty())
+                + more(result.earlier(), "have earlier contents or interim copies")
+                + more(result.damaged(), "have only damaged copies")
+                + more(result.leftOut(), "damaged records were left out");
+    }
+
+    private static String more(long count, String what) {
+        return count == 0 ? "" : "; %,d %s".formatted(count, what);
     }
 }

@@ -1,145 +1,86 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
-import org.scoutfs.archive.catalog.CatalogLookup;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.restore.StoredVersions;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.restore.ContentsChoice.Choice;
+import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
-import org.scoutfs.format.Timespec;
+import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.libc.NameText;
 
-/** The files of one state of the catalog, with their contents from the stores. One thread. */
+/** The files of a {@link RestorePlan}, with their contents from the stores. One thread. */
 final class StateFiles implements EarlierFiles {
-    private final CatalogLookup state;
-    private final List<ArchiveStore> stores;
-    private final StoredVersions versions;
+    private final RestorePlan plan;
 
-    StateFiles(CatalogLookup state, List<ArchiveStore> stores) {
-        this.state = state;
-        this.stores = List.copyOf(stores);
-        this.versions = new StoredVersions(stores);
+    /** Stores that did not answer: they are tried last. */
+    private final Set<ArchiveStore> down = new HashSet<>();
+
+    StateFiles(RestorePlan plan) {
+        this.plan = plan;
     }
 
     @Override
     public @Nullable Inode inode(long ino) throws FsException, IOException {
-        CatalogInode inode = state.inode(ino);
-        if (inode == null) {
+        Choice chosen = plan.file(ino);
+        if (chosen == null) {
             return null;
         }
+        // an unfilled file keeps its size, so that it fails instead of being made empty
+        CatalogInode inode = chosen.outcome() == Outcome.UNFILLED
+                ? Objects.requireNonNull(plan.lookup().inode(ino))
+                : chosen.inode();
         InodeItem item = inode.item();
-        ArchiveRecord record = versions.latest(ino, inode);
-        boolean regular = (item.mode() & 0170000) == 0100000;
-        long size = regular && record != null ? record.size() : item.size();
-        Timespec mtime = !regular || record == null || record.object().version() == item.dataVersion()
-                ? item.mtime()
-                : record.mtime();
         FileStat stat = new FileStat(
                 item.mode(),
                 item.uid(),
                 item.gid(),
                 item.rdev(),
                 item.atime(),
-                mtime,
+                item.mtime(),
                 item.nlink(),
-                size,
+                item.size(),
                 ino,
                 0,
                 0,
                 item.proj());
         // where contents are is for the agent to say anew
         List<Xattr> xattrs = inode.xattrs().stream()
-                .filter(xattr -> !NameText.decode(xattr.name()).startsWith(ArchiveStore.RECORD))
+                .filter(xattr -> !ContentsChoice.isRecord(xattr))
+                .filter(xattr -> !NameText.decode(xattr.name()).equals(OfflineVersion.NAME))
                 .map(xattr -> new Xattr(xattr.name(), xattr.value()))
                 .toList();
-        return new Inode(stat, xattrs, inode.target());
+        return new Inode(stat, xattrs, inode.target(), (item.flags() & InodeItem.FLAG_RETENTION) != 0);
     }
 
     @Override
     public void names(long directory, Names names) throws FsException, IOException {
-        state.entries(directory, entry -> names.name(entry.name(), entry.ino()));
+        plan.lookup().entries(directory, entry -> names.name(entry.name(), plan.ino(directory, entry)));
     }
 
     @Override
-    public boolean isOutdated(long ino) throws FsException, IOException {
-        CatalogInode inode = state.inode(ino);
-        if (inode == null) {
-            return false;
-        }
-        ArchiveRecord record = versions.latest(ino, inode);
-        return record != null && record.object().version() != inode.item().dataVersion();
+    public Outcome outcome(long ino) throws FsException, IOException {
+        return Objects.requireNonNull(plan.file(ino)).outcome();
     }
 
     @Override
     public Bytes open(long ino) throws FsException, IOException {
-        CatalogInode inode = state.inode(ino);
-        ArchiveRecord latest = inode == null ? null : versions.latest(ino, inode);
-        IOException why = new DamagedObjectException("it was not archived yet in that state; try a later one");
-        if (inode == null || latest == null) {
-            throw why;
+        Choice chosen = Objects.requireNonNull(plan.file(ino));
+        if (chosen.copies().isEmpty()) {
+            throw new DamagedObjectException("it was not archived yet in that state; try a later one");
         }
-        for (ArchiveStore store : stores) {
-            ArchiveRecord record = new StoredVersions(List.of(store)).latest(ino, inode);
-            // a store that lags has other contents than the size and time say
-            if (record != null && record.object().version() == latest.object().version()) {
-                try {
-                    return new Contents(store.open(record.place()));
-                } catch (IOException e) {
-                    why = e;
-                }
-            }
-        }
-        throw why;
-    }
-
-    private static final class Contents implements Bytes {
-        private final StoredObject object;
-        private final Arena arena = Arena.ofConfined();
-        private final MemorySegment buffer = arena.allocate(ArchiveStore.PART_BYTES, 4096);
-        private MemorySegment part = MemorySegment.NULL;
-        private long number = -1;
-
-        Contents(StoredObject object) {
-            this.object = object;
-        }
-
-        @Override
-        public long nextData(long offset) {
-            long stored = object.nextStored(offset / ArchiveStore.PART_BYTES);
-            return Math.min(object.size(), Math.max(offset, stored * ArchiveStore.PART_BYTES));
-        }
-
-        @Override
-        public long read(long offset, MemorySegment to) throws IOException {
-            if (offset >= object.size()) {
-                return 0;
-            }
-            long wanted = offset / ArchiveStore.PART_BYTES;
-            if (wanted != number) {
-                part = object.readPart(wanted, buffer);
-                number = wanted;
-            }
-            long from = offset - wanted * ArchiveStore.PART_BYTES;
-            long count = Math.min(to.byteSize(), part.byteSize() - from);
-            MemorySegment.copy(part, from, to, 0, count);
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException {
-            arena.close();
-            object.close();
-        }
+        return new StoredBytes(chosen, down);
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.s3.S3Options;
@@ -43,17 +44,42 @@ public final class StoreOptions {
     public List<ArchiveStore> open(Host host) throws FsException {
         List<ArchiveStore> opened = new ArrayList<>();
         for (String store : stores) {
+            opened.add(open(store, host));
+        }
+        requireApart(opened);
+        return opened;
+    }
+
+    /**
+     * Those of the named stores that can be opened: at least one.
+     *
+     * @param problems gets a sentence for each other one
+     */
+    List<ArchiveStore> openAvailable(Host host, Consumer<String> problems) throws FsException {
+        List<ArchiveStore> opened = new ArrayList<>();
+        for (int i = 0; i < stores.size(); i++) {
             try {
-                opened.add(Storages.openStore(store, buckets, host));
-            } catch (IOException e) {
-                Errno errno = e.getCause() instanceof AccessDeniedException
-                        ? Errno.EACCES
-                        : e.getCause() instanceof ObjectException ? Errno.EIO : Errno.ENOENT;
-                throw new FsException(errno, Reason.of(e), e);
+                opened.add(open(stores.get(i), host));
+            } catch (FsException e) {
+                if (opened.isEmpty() && i == stores.size() - 1) {
+                    throw e;
+                }
+                problems.accept("going on without the store " + stores.get(i) + ": " + e.getMessage());
             }
         }
         requireApart(opened);
         return opened;
+    }
+
+    private ArchiveStore open(String store, Host host) throws FsException {
+        try {
+            return Storages.openStore(store, buckets, host);
+        } catch (IOException e) {
+            Errno errno = e.getCause() instanceof AccessDeniedException
+                    ? Errno.EACCES
+                    : e.getCause() instanceof ObjectException ? Errno.EIO : Errno.ENOENT;
+            throw new FsException(errno, Reason.of(e), e);
+        }
     }
 
     /** Two stores that use the same attribute of files would take each other's records away. */

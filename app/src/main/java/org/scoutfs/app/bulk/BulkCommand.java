@@ -109,7 +109,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
     private int conclude() {
         PrintWriter err = spec.commandLine().getErr();
         for (Errno kind : kinds) {
-            String advice = WhatToDo.about(kind);
+            String advice = advice(kind);
             if (!advice.isEmpty()) {
                 err.println(spec.name() + ": " + kind.text() + ": " + advice);
             }
@@ -123,6 +123,11 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
             return Failures.FAILED;
         }
         return exitCode();
+    }
+
+    /** As {@link WhatToDo#about}. */
+    String advice(Errno kind) {
+        return WhatToDo.about(kind);
     }
 
     /** When nothing has failed. */

@@ -3,6 +3,7 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.error.FsException;
@@ -14,7 +15,7 @@ public interface EarlierFiles {
      *
      * @param target of a symbolic link; null if it is none, or not known
      */
-    record Inode(FileStat stat, List<Xattr> xattrs, byte @Nullable [] target) {}
+    record Inode(FileStat stat, List<Xattr> xattrs, byte @Nullable [] target, boolean retention) {}
 
     /** Receives the names in a directory. */
     @FunctionalInterface
@@ -35,11 +36,12 @@ public interface EarlierFiles {
 
     void names(long directory, Names names) throws FsException, IOException;
 
-    /** Whether only contents from before that moment can be had; {@link #inode} has their size and time. */
-    default boolean isOutdated(long ino) throws FsException, IOException {
-        return false;
-    }
+    /** Which contents a file gets; {@link #inode} has their size and time. */
+    Outcome outcome(long ino) throws FsException, IOException;
 
-    /** @throws IOException if the contents cannot be had */
+    /**
+     * @throws org.scoutfs.archive.storage.ColdObjectException after it has ordered the restore; so may reads
+     * @throws IOException if the contents cannot be had
+     */
     Bytes open(long ino) throws FsException, IOException;
 }

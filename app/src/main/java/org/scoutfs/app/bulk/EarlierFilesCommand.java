@@ -7,7 +7,9 @@ import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,6 +27,7 @@ public final class EarlierFilesCommand extends BulkCommand {
     private final EarlierFiles files;
     private final byte[] name;
     private final long ino;
+    private final HostClock clock;
 
     @Parameters(paramLabel = "DIR")
     private String into = "";
@@ -35,20 +38,22 @@ public final class EarlierFilesCommand extends BulkCommand {
     private long kept;
 
     /**
-     * @param name of the copy
+     * @param name of the copy; empty if the directory itself gets the entries
      * @param ino of the file or directory
      */
-    public EarlierFilesCommand(EarlierFiles files, byte[] name, long ino) {
+    public EarlierFilesCommand(EarlierFiles files, byte[] name, long ino, HostClock clock) {
         this.files = files;
         this.name = name.clone();
         this.ino = ino;
+        this.clock = clock;
     }
 
     @Override
     void run() throws FsException {
-        String path = into + "/" + ByteText.decode(name);
+        String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
-        try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note)) {
+        ColdFiles cold = new ColdFiles(clock, this, this::tell);
+        try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note, cold)) {
             tree.restore(name, ino);
         }
         row(new Row() {
@@ -72,6 +77,12 @@ public final class EarlierFilesCommand extends BulkCommand {
                 .text("path", path)
                 .text("result", note.isKept() ? "kept" : "restored")
                 .text("reason", note.name().toLowerCase(Locale.ROOT)));
+    }
+
+    /** The line of each file has the store's reason, and no daemon knows more. */
+    @Override
+    String advice(Errno kind) {
+        return kind == Errno.EIO ? "" : super.advice(kind);
     }
 
     @Override

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
+import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
@@ -35,7 +37,10 @@ final class RestoredTree implements AutoCloseable {
         CONTENTS("it differs from the archived file"),
         ATTRIBUTES("its owner or permissions differ"),
         TYPE("it is of another type than in the archive"),
-        OUTDATED("the store has only an earlier version of it");
+        OUTDATED(Outcome.EARLIER_VERSION.text()),
+        INTERIM(Outcome.INTERIM.text()),
+        PREDECESSOR(Outcome.EARLIER_FILE.text()),
+        RETENTION("it was under retention, which only root can set, and only on a ScoutFS volume of format 2");
 
         private final String text;
 
@@ -48,7 +53,17 @@ final class RestoredTree implements AutoCloseable {
         }
 
         boolean isKept() {
-            return this != OUTDATED;
+            return this == CONTENTS || this == ATTRIBUTES || this == TYPE;
+        }
+
+        /** Null for the contents that a file had, and if it gets none. */
+        static @Nullable Note of(Outcome outcome) {
+            return switch (outcome) {
+                case EARLIER_VERSION -> OUTDATED;
+                case INTERIM -> Note.INTERIM;
+                case EARLIER_FILE -> PREDECESSOR;
+                case EXACT, DAMAGED, UNFILLED -> null;
+            };
         }
     }
 
@@ -56,8 +71,15 @@ final class RestoredTree implements AutoCloseable {
      * An open directory.
      *
      * @param path from the top: empty, or with a slash at its end
+     * @param ino in its file system
+     * @param restored the attributes that it gets when it is filled; null if it keeps its own
      */
-    private record Directory(int fd, String path, boolean handsOnAcl) {
+    private record Directory(
+            int fd,
+            String path,
+            boolean handsOnAcl,
+            long ino,
+            @Nullable FileStat restored) {
         String pathOf(byte[] name) {
             return path + ByteText.decode(name);
         }
@@ -74,6 +96,8 @@ final class RestoredTree implements AutoCloseable {
     private final BatchReport made;
     private final Report report;
     private final BiConsumer<Note, String> notes;
+    private final ColdFiles cold;
+    private final RetainedFiles retained;
     private final int top;
 
     RestoredTree(
@@ -82,7 +106,8 @@ final class RestoredTree implements AutoCloseable {
             boolean force,
             BatchReport made,
             Report report,
-            BiConsumer<Note, String> notes)
+            BiConsumer<Note, String> notes,
+            ColdFiles cold)
             throws FsException {
         this.files = files;
         this.into = into;
@@ -90,6 +115,7 @@ final class RestoredTree implements AutoCloseable {
         this.made = made;
         this.report = report;
         this.notes = notes;
+        this.cold = cold;
         try {
             this.top = calls.openDirectory(Calls.HERE, ByteText.encode(into + "/"));
         } catch (FsException e) {
@@ -98,11 +124,23 @@ final class RestoredTree implements AutoCloseable {
                     "cannot open the directory '" + into + "': " + e.errno().text(),
                     e);
         }
+        this.retained = new RetainedFiles(calls, top, path -> notes.accept(Note.RETENTION, into + "/" + path));
     }
 
-    /** Restores an inode, and all that is in it, under this name. */
+    /** Restores an inode, and all that is in it, under this name. Without a name, only what is in it. */
     void restore(byte[] name, long ino) throws FsException {
-        restore(new Directory(top, "", attributes.handsOnAcl(top)), name, ino);
+        Directory dir = new Directory(
+                top, "", attributes.handsOnAcl(top), calls.stat(top).stat().ino(), null);
+        try {
+            if (name.length == 0) {
+                attempt(into, () -> restoreNames(dir, ino));
+            } else {
+                restore(dir, name, ino);
+            }
+            cold.await();
+        } finally {
+            retained.finish();
+        }
     }
 
     private String shown(Directory dir, byte[] name) {
@@ -110,32 +148,79 @@ final class RestoredTree implements AutoCloseable {
     }
 
     private void restore(Directory dir, byte[] name, long ino) {
-        String path = shown(dir, name);
+        String object = attempt(shown(dir, name), () -> restoreOne(dir, name, ino));
+        if (object != null) {
+            cold.add(object, () -> attempt(shown(dir, name), () -> restoreLater(dir, name, ino)));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws FsException, IOException;
+    }
+
+    /** Reports a failure. @return the cold object that the step has to wait for, if any */
+    private @Nullable String attempt(String path, Step step) {
         try {
-            EarlierFiles.Inode inode = files.inode(ino);
-            if (inode == null) {
-                report.failed(path, Errno.ENOENT, "the catalog does not know it");
-                return;
-            }
-            if (ByteText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
-                report.failed(path, Errno.EINVAL, "the catalog has a name that no file can have");
-                return;
-            }
-            Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
-            if (inode.stat().isDirectory()) {
-                directory(dir, item, ino);
-            } else {
-                file(dir, inode.target() == null ? item : item.withData(MemorySegment.ofArray(inode.target())), ino);
-            }
+            step.run();
         } catch (FsException e) {
             if (e.errno() == Errno.ENOSPC || e.errno() == Errno.EROFS) {
                 report.hopeless(path, e.errno());
             } else {
                 report.failed(path, e.errno(), Reason.of(e).equals(e.errno().text()) ? "" : Reason.of(e));
             }
+        } catch (ColdObjectException e) {
+            return e.name();
         } catch (IOException e) {
             report.failed(path, Errno.EIO, Reason.of(e));
         }
+        return null;
+    }
+
+    private void restoreOne(Directory dir, byte[] name, long ino) throws FsException, IOException {
+        EarlierFiles.Inode inode = files.inode(ino);
+        if (inode == null) {
+            throw new FsException(Errno.ENOENT, "the catalog does not know it");
+        }
+        if (ByteText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
+            throw new FsException(Errno.EINVAL, "the catalog has a name that no file can have");
+        }
+        Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
+        if (inode.stat().isDirectory()) {
+            directory(dir, item, ino);
+        } else {
+            Item whole = inode.target() == null ? item : item.withData(MemorySegment.ofArray(inode.target()));
+            file(dir, whole, ino, inode.retention());
+        }
+    }
+
+    /** In a directory that may have been closed, and have got its time and permissions. */
+    private void restoreLater(Directory was, byte[] name, long ino) throws FsException, IOException {
+        int fd = calls.pinBelow(top, ByteText.encode(was.path + "."));
+        try {
+            if (calls.stat(fd).stat().ino() != was.ino) {
+                throw new IOException("its directory was replaced meanwhile; repeat the command");
+            }
+            try {
+                if (was.restored != null) {
+                    allowFilling(fd);
+                }
+                restoreOne(new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, ino);
+            } finally {
+                if (was.restored != null) {
+                    attributes.apply(fd, was.restored, List.of());
+                }
+            }
+        } finally {
+            Calls.close(fd);
+        }
+    }
+
+    private void restoreNames(Directory dir, long ino) throws FsException, IOException {
+        files.names(ino, (child, childIno) -> {
+            restore(dir, child, childIno);
+            return !report.isStopped();
+        });
     }
 
     private void directory(Directory parent, Item item, long ino) throws FsException, IOException {
@@ -155,12 +240,14 @@ final class RestoredTree implements AutoCloseable {
             } else if (!attributes.match(there, item.stat())) {
                 notes.accept(Note.ATTRIBUTES, shown(parent, item.name()));
             }
-            Directory dir = new Directory(fd, parent.pathOf(item.name()) + "/", attributes.handsOnAcl(fd));
+            Directory dir = new Directory(
+                    fd,
+                    parent.pathOf(item.name()) + "/",
+                    attributes.handsOnAcl(fd),
+                    there.ino(),
+                    created || force ? item.stat() : null);
             try {
-                files.names(ino, (child, childIno) -> {
-                    restore(dir, child, childIno);
-                    return !report.isStopped();
-                });
+                restoreNames(dir, ino);
             } finally {
                 if (created || force) {
                     attributes.apply(fd, item.stat(), List.of());
@@ -190,16 +277,20 @@ final class RestoredTree implements AutoCloseable {
         try {
             attributes.removeOtherAcls(fd, item.xattrs());
             attributes.apply(fd, item.stat(), item.xattrs());
-            int mode = calls.stat(fd).stat().mode() & Modes.PERMISSIONS;
-            if ((mode & OWNER_ALL) != OWNER_ALL && !FuseAccess.isRoot()) {
-                calls.chmod(fd, mode | OWNER_ALL);
-            }
+            allowFilling(fd);
         } catch (FsException e) {
             report.failed(shown(parent, item.name()), e);
         }
     }
 
-    private void file(Directory dir, Item item, long ino) throws FsException, IOException {
+    private void allowFilling(int directory) throws FsException {
+        int mode = calls.stat(directory).stat().mode() & Modes.PERMISSIONS;
+        if ((mode & OWNER_ALL) != OWNER_ALL && !FuseAccess.isRoot()) {
+            calls.chmod(directory, mode | OWNER_ALL);
+        }
+    }
+
+    private void file(Directory dir, Item item, long ino, boolean retention) throws FsException, IOException {
         HardLinks.Copy copy = links.find(item);
         int fd = pinIfThere(dir.fd, item.name());
         boolean exists = fd != MISSING;
@@ -215,13 +306,19 @@ final class RestoredTree implements AutoCloseable {
         }
         boolean unchanged = exists && difference == null;
         if (!unchanged) {
-            boolean outdated = files.isOutdated(ino);
-            if (outdated && exists) {
-                throw new IOException("not replaced: " + Note.OUTDATED.text());
+            Note outdated = Note.of(files.outcome(ino));
+            if (outdated != null && exists) {
+                throw new IOException("not replaced: " + outdated.text());
             }
-            put(dir, item, ino, copy, exists);
-            if (outdated) {
-                notes.accept(Note.OUTDATED, shown(dir, item.name()));
+            long madeIno = put(dir, item, ino, copy, exists);
+            if (outdated != null) {
+                notes.accept(outdated, shown(dir, item.name()));
+            }
+            if (retention) {
+                retained.add(
+                        dir.pathOf(item.name()),
+                        madeIno,
+                        copy == null ? item.stat().nlink() - 1 : copy.missing() - 1);
             }
         }
         made.add(item.stat(), unchanged);
@@ -256,8 +353,11 @@ final class RestoredTree implements AutoCloseable {
         return attributes.match(there, item.stat()) ? null : Note.ATTRIBUTES;
     }
 
-    /** @param copy an earlier name of the same file */
-    private void put(Directory dir, Item item, long ino, HardLinks.@Nullable Copy copy, boolean replaces)
+    /**
+     * @param copy an earlier name of the same file
+     * @return its inode number in the directory's file system
+     */
+    private long put(Directory dir, Item item, long ino, HardLinks.@Nullable Copy copy, boolean replaces)
             throws FsException, IOException {
         try (PendingFile file = new PendingFile(calls, dir.fd)) {
             if (copy == null) {
@@ -286,6 +386,7 @@ final class RestoredTree implements AutoCloseable {
             } else {
                 file.add(item.name());
             }
+            return calls.stat(file.descriptor()).stat().ino();
         }
     }
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.FsException;
@@ -64,14 +66,14 @@ class EarlierFilesCommandTest implements EarlierFiles {
         int gid = (Integer) Files.getAttribute(into, "unix:gid");
         Timespec time = new Timespec(1_000_000_000, 0);
         FileStat stat = new FileStat(mode, uid, gid, 0, time, time, links, size, ino, 0, 0, 0);
-        inodes.put(ino, new Inode(stat, List.of(), target));
+        inodes.put(ino, new Inode(stat, List.of(), target, false));
     }
 
     private int restore(String... options) {
         List<String> words = new ArrayList<>(List.of(options));
         words.add(into.toString());
         StringWriter text = new StringWriter();
-        int code = new CommandLine(new EarlierFilesCommand(this, ByteText.encode("top"), TOP))
+        int code = new CommandLine(new EarlierFilesCommand(this, ByteText.encode("top"), TOP, new AdjustableClock()))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(words.toArray(String[]::new));
@@ -222,8 +224,8 @@ class EarlierFilesCommandTest implements EarlierFiles {
     }
 
     @Override
-    public boolean isOutdated(long ino) {
-        return outdated && ino == TEXT;
+    public Outcome outcome(long ino) {
+        return outdated && ino == TEXT ? Outcome.EARLIER_VERSION : Outcome.EXACT;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
@@ -53,6 +54,32 @@ public final class Catalog {
     /** Oldest first. */
     public List<CatalogState> states() throws IOException {
         return states.list();
+    }
+
+    /**
+     * All states, oldest first, split where the volume went back or was restored. Only within one of these lists does
+     * an inode number mean one file.
+     */
+    public List<List<CatalogState>> histories() throws IOException {
+        StoreHistory history = StoreHistory.read(storage);
+        List<List<CatalogState>> histories = new ArrayList<>();
+        CatalogState before = null;
+        for (CatalogState state : states.list()) {
+            if (before == null || !isSameHistory(history, before, state)) {
+                histories.add(new ArrayList<>());
+            }
+            histories.getLast().add(state);
+            before = state;
+        }
+        return histories;
+    }
+
+    private static boolean isSameHistory(@Nullable StoreHistory history, CatalogState before, CatalogState next) {
+        // earlier releases have kept no history: there only the seq shows it
+        boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
+        return !wentBack
+                && (history == null
+                        || !history.equals(StoreHistory.DAMAGED) && history.isSame(before.number(), next.number()));
     }
 
     /** Null if there is none yet. */
@@ -135,6 +162,11 @@ public final class Catalog {
     /** Single inodes and paths of a state, without reading all of it. */
     public CatalogLookup lookup(CatalogState state) throws IOException {
         return lookup(state, readers());
+    }
+
+    /** As {@link #lookup(CatalogState)}, sharing the cache of another one, and so its thread. */
+    public CatalogLookup lookup(CatalogState state, CatalogLookup sharing) throws IOException {
+        return lookup(state, sharing.readers());
     }
 
     /** For lookups in several states. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogEntries;
@@ -36,6 +38,10 @@ public final class CatalogLookup {
         this.readers = readers;
     }
 
+    SegmentReaders readers() {
+        return readers;
+    }
+
     private @Nullable CatalogRecord record(long ino, Kind kind, long part) throws IOException {
         CatalogRecord key = RecordKeys.of(ino, kind, part);
         for (Segment segment : newestFirst) {
@@ -64,23 +70,48 @@ public final class CatalogLookup {
 
     /** The entries of a directory in their order; none if it is no directory. */
     public void entries(long ino, EntryVisitor visitor) throws FsException, IOException {
-        CatalogInode inode = inode(ino);
-        if (inode == null
-                || inode.runs() == null
-                || !DirentType.DIRECTORY.isOf(inode.item().mode())) {
-            return;
+        Cursor cursor = cursor(ino);
+        Entry entry = cursor.next();
+        while (entry != null && visitor.entry(entry)) {
+            entry = cursor.next();
         }
-        for (CatalogInode.Run run : inode.runs()) {
-            for (long i = 0; i < run.count(); i++) {
-                CatalogRecord record = record(ino, Kind.ENTRIES, run.first() + i);
+    }
+
+    /** As {@link #entries}, one at a time. */
+    public Cursor cursor(long ino) throws FsException, IOException {
+        CatalogInode inode = inode(ino);
+        List<CatalogInode.Run> runs =
+                inode != null && DirentType.DIRECTORY.isOf(inode.item().mode()) ? inode.runs() : null;
+        return new Cursor(ino, runs == null ? List.of() : runs);
+    }
+
+    /** A place in a directory. */
+    public final class Cursor {
+        private final long ino;
+        private final List<CatalogInode.Run> runs;
+        private int run;
+        private long partsRead;
+        private Iterator<Entry> part = Collections.emptyIterator();
+
+        private Cursor(long ino, List<CatalogInode.Run> runs) {
+            this.ino = ino;
+            this.runs = runs;
+        }
+
+        /** Null after the last one. */
+        public @Nullable Entry next() throws FsException, IOException {
+            while (!part.hasNext() && run < runs.size()) {
+                if (partsRead >= runs.get(run).count()) {
+                    run++;
+                    partsRead = 0;
+                    continue;
+                }
+                CatalogRecord record = record(ino, Kind.ENTRIES, runs.get(run).first() + partsRead++);
                 if (record != null) {
-                    for (Entry entry : CatalogEntries.decode(record.value()).entries()) {
-                        if (!visitor.entry(entry)) {
-                            return;
-                        }
-                    }
+                    part = CatalogEntries.decode(record.value()).entries().iterator();
                 }
             }
+            return part.hasNext() ? part.next() : null;
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Inode numbers, a bit each, in groups of 65536 that have 8 KiB. Volumes give numbers one after another, so a billion
  * files take about 128 MiB. Groups beyond {@link #GROUPS_IN_MEMORY} are in a mapped temporary file. One thread.
  */
-final class InodeSet {
+public final class InodeSet {
     /** 128 MiB. */
     static final int GROUPS_IN_MEMORY = 16 << 10;
 
@@ -30,7 +30,7 @@ final class InodeSet {
     private MemorySegment mapped = MemorySegment.NULL;
     private long mappedUsed;
 
-    InodeSet() {
+    public InodeSet() {
         this(GROUPS_IN_MEMORY);
     }
 
@@ -50,7 +50,7 @@ final class InodeSet {
         return lastGroup;
     }
 
-    boolean contains(long ino) {
+    public boolean contains(long ino) {
         MemorySegment group = group(ino >>> GROUP_BITS);
         return group != null && (word(group, wordOf(ino)) & 1L << ino) != 0;
     }
@@ -60,7 +60,7 @@ final class InodeSet {
     }
 
     /** Whether it was not there. */
-    boolean add(long ino) throws IOException {
+    public boolean add(long ino) throws IOException {
         MemorySegment group = group(ino >>> GROUP_BITS);
         if (group == null) {
             group = newGroup();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -11,15 +12,23 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 
 /**
- * What a path was at all states. Only few of them are looked at: the position of an entry is never used again, and an
- * inode that changes gets another version; so if two states have the same of all these, nothing has happened in
- * between. One thread.
+ * What a path was at all states. Only few of them are read: within one history the position of an entry is never used
+ * again, and an inode that changes gets another version; so if two states have the same of all these, nothing has
+ * happened in between. One thread.
  */
 public final class PathHistory {
+    /** What the store has of a file. */
+    public enum Stored {
+        NOT,
+        /** Only an interim copy. */
+        INTERIM,
+        ARCHIVED
+    }
+
     /** Knows which contents are in the store. */
     @FunctionalInterface
     public interface StoredContents {
-        boolean has(long ino, CatalogInode inode);
+        Stored of(long ino, CatalogInode inode);
     }
 
     /** What has become of a path. */
@@ -35,12 +44,12 @@ public final class PathHistory {
      * A path at the first state that has it so.
      *
      * @param inode if it is there, else what it was before
-     * @param stored whether its contents were in the store
+     * @param stored what the store had of its contents
      * @param name the new one in the same directory, if it was renamed there
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Moment(
-            CatalogState state, Change change, long ino, CatalogInode inode, boolean stored, byte @Nullable [] name) {}
+            CatalogState state, Change change, long ino, CatalogInode inode, Stored stored, byte @Nullable [] name) {}
 
     private final Catalog catalog;
     private final SegmentReaders readers;
@@ -82,7 +91,8 @@ public final class PathHistory {
             return last != null
                     && other.last != null
                     && last.item().metaSeq() == other.last.item().metaSeq()
-                    && last.item().version() == other.last.item().version();
+                    && last.item().version() == other.last.item().version()
+                    && last.xattrs().size() == other.last.xattrs().size();
         }
 
         private boolean hadNoNewName(Look other) {
@@ -103,16 +113,28 @@ public final class PathHistory {
         this.stored = stored;
     }
 
-    /** The states at which it was another one than before, oldest first; none if no state has it. */
-    public List<Moment> moments() throws FsException, IOException {
+    /**
+     * The states at which it was another one than before, in their order; none if no state has it.
+     *
+     * @param damaged states that are left out
+     */
+    public List<Moment> moments(Set<CatalogState> damaged) throws FsException, IOException {
         moments.clear();
-        List<CatalogState> states = catalog.states();
-        if (!states.isEmpty()) {
+        Look last = null;
+        for (List<CatalogState> history : catalog.histories()) {
+            List<CatalogState> states =
+                    history.stream().filter(state -> !damaged.contains(state)).toList();
+            if (states.isEmpty()) {
+                continue;
+            }
             Look first = look(states.getFirst());
-            if (first.found) {
+            if (last != null) {
+                add(last, first, false);
+            } else if (first.found) {
                 addThere(first);
             }
-            compare(states, 0, first, states.size() - 1, look(states.getLast()));
+            last = look(states.getLast());
+            compare(states, 0, first, states.size() - 1, last);
         }
         return List.copyOf(moments);
     }
@@ -131,7 +153,7 @@ public final class PathHistory {
             return;
         }
         if (to - from == 1) {
-            add(before, after);
+            add(before, after, true);
             return;
         }
         int middle = (from + to) >>> 1;
@@ -140,20 +162,20 @@ public final class PathHistory {
         compare(states, middle, between, to, after);
     }
 
-    private void add(Look before, Look after) throws FsException, IOException {
+    private void add(Look before, Look after, boolean sameHistory) throws FsException, IOException {
         if (after.found) {
             if (!before.found || before.ino() != after.ino() || !isAlike(after.ino(), before.last, after.last)) {
                 addThere(after);
             }
         } else if (before.found && before.last != null) {
-            addGone(before, after);
+            addGone(before, after, sameHistory);
         }
     }
 
     private void addThere(Look look) {
         if (look.last != null) {
             moments.add(new Moment(
-                    look.state, Change.THERE, look.ino(), look.last, stored.has(look.ino(), look.last), null));
+                    look.state, Change.THERE, look.ino(), look.last, stored.of(look.ino(), look.last), null));
         }
     }
 
@@ -169,15 +191,16 @@ public final class PathHistory {
                 && a.size() == b.size()
                 && a.dataVersion() == b.dataVersion()
                 && Objects.equals(a.mtime(), b.mtime())
-                && stored.has(ino, one) == stored.has(ino, other);
+                && stored.of(ino, one) == stored.of(ino, other);
     }
 
     /** An inode that was removed is as it was before: nothing says that it has gone. */
-    private void addGone(Look before, Look after) throws FsException, IOException {
+    private void addGone(Look before, Look after, boolean sameHistory) throws FsException, IOException {
         CatalogInode was = Objects.requireNonNull(before.last);
         CatalogLookup lookup = catalog.lookup(after.state, readers);
         CatalogInode is = lookup.inode(before.ino());
-        boolean lives = is != null
+        boolean lives = sameHistory
+                && is != null
                 && is.item().nlink() != 0
                 && is.item().version() != was.item().version();
         List<byte[]> name = new ArrayList<>(1);
@@ -192,7 +215,7 @@ public final class PathHistory {
                 lives ? Change.RENAMED : Change.REMOVED,
                 before.ino(),
                 was,
-                stored.has(before.ino(), was),
+                stored.of(before.ino(), was),
                 name.isEmpty() ? null : name.getFirst()));
     }
 }

@@ -12,9 +12,9 @@ import org.scoutfs.error.FsException;
 public final class DamagedCopies {
     private DamagedCopies() {}
 
-    /** Notes the copy that a record names, if the failure shows that it is damaged. */
+    /** Notes the copy that a record names, if the failure shows that it is damaged. A lent store is not written. */
     public static void note(Volume volume, ArchiveStore store, ArchiveRecord record, IOException failure) {
-        if (failure instanceof DamagedObjectException) {
+        if (failure instanceof DamagedObjectException && Ownership.isOwner(volume, store)) {
             long ino = record.object().ino();
             store.damage()
                     .add(new DamageNotes.Note(

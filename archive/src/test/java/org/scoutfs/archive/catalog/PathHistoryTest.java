@@ -64,8 +64,9 @@ class PathHistoryTest {
                 before = now;
             }
             List<String> found = new ArrayList<>();
-            for (PathHistory.Moment moment :
-                    new PathHistory(catalog, path.getValue(), (ino, inode) -> false).moments()) {
+            for (PathHistory.Moment moment : new PathHistory(
+                            catalog, path.getValue(), (ino, inode) -> PathHistory.Stored.NOT)
+                    .moments(Set.of())) {
                 changes.add(moment.change());
                 found.add(moment.state().number() + " "
                         + (moment.change() == PathHistory.Change.THERE

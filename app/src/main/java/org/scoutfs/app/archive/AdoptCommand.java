@@ -1,0 +1,74 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.common.Advice;
+import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code scoutfs archive adopt}. */
+@Command(
+        name = "adopt",
+        description = {
+            "Give a store back to the mounted volume from which a restore has taken it.",
+            "Also gives a restored volume a store that could not be written during the restore."
+        },
+        footer = {
+            "",
+            "The present owner can still stage from the store. The next agent checks all files, and keeps the earlier"
+                    + " states.",
+            "",
+            "Example:",
+            "  scoutfs archive adopt -p /mnt/volume --store /mnt/tape"
+        })
+final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
+    @Mixin
+    private ArchiveTarget target = new ArchiveTarget();
+
+    @Override
+    public Integer call() throws FsException, IOException {
+        try (Host host = Host.system();
+                Volume volume = new MountedVolume(target.mountPath())) {
+            List<ArchiveStore> stores = target.stores(host);
+            for (ArchiveStore store : stores) {
+                if (!Ownership.isOwner(volume, store)) {
+                    requireAdoptable(volume, store);
+                }
+            }
+            for (ArchiveStore store : stores) {
+                if (!Ownership.isOwner(volume, store)) {
+                    Handover.toMounted(host, store, volume);
+                }
+                target.log().plain(store.location() + " belongs to the volume at " + target.mountPath());
+            }
+            target.log().plain("start its agents anew");
+        }
+        return 0;
+    }
+
+    private void requireAdoptable(Volume volume, ArchiveStore store) throws FsException, IOException {
+        if (!Handover.mayAdopt(volume, store)) {
+            throw new FsException(
+                    Errno.EPERM,
+                    "the volume at " + target.mountPath() + " has not owned " + store.location()
+                            + ", and was not restored in the place of its owner",
+                    new Advice("name the store of this volume, or make one with 'scoutfs archive init'"));
+        }
+        if (store.isLocked()) {
+            throw new FsException(
+                    Errno.EBUSY,
+                    "an agent archives into " + store.location(),
+                    new Advice("stop the agents of the volume with fsid %016x first".formatted(store.fsid())));
+        }
+    }
+}

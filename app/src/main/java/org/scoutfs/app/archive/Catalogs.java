@@ -1,0 +1,187 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.common.Advice;
+import org.scoutfs.common.Failures;
+import org.scoutfs.error.CorruptionException;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+
+/** The catalogs of the named stores. A command uses the first one that has its state, is sound and answers. */
+final class Catalogs implements AutoCloseable {
+    /** The help of {@code --at}. */
+    static final String AT = "Use the last state up to this time, such as 2026-03-01 18:30, or 3h for three hours ago."
+            + " A day alone means that day's end. Default: the latest state.";
+
+    private static final Comparator<CatalogState> BY_TIME =
+            Comparator.comparingLong(CatalogState::unixSeconds).thenComparing(Comparator.naturalOrder());
+
+    private final List<Named> catalogs = new ArrayList<>();
+    private final List<ObjectStorage> own = new ArrayList<>();
+    private final Consumer<String> remarks;
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private final boolean several;
+    private Errno errno = Errno.ENOENT;
+    private @Nullable Damage leastDamaged;
+
+    private record Named(String store, Catalog catalog) {}
+
+    /**
+     * What is wrong with a catalog.
+     *
+     * @param states those that are damaged
+     * @param sound the last other one before the state that was asked for
+     */
+    record Damage(String store, Catalog catalog, Set<CatalogState> states, CatalogState sound) {}
+
+    /** What a command does with a state. */
+    @FunctionalInterface
+    interface Use<T> {
+        /** @throws IOException if the catalog cannot be read: then it is called again with another one */
+        T with(Catalog catalog, CatalogState state) throws FsException, IOException;
+    }
+
+    private Catalogs(boolean several, Consumer<String> remarks) {
+        this.several = several;
+        this.remarks = remarks;
+    }
+
+    /** @param several whether more than one store was named */
+    static Catalogs ofStores(List<ArchiveStore> stores, boolean several, Host host, Consumer<String> remarks) {
+        Catalogs all = new Catalogs(several, remarks);
+        stores.forEach(store -> all.add(store.storage(), host));
+        return all;
+    }
+
+    /** For commands that need no contents. */
+    static Catalogs ofNames(StoreOptions stores, Host host, Consumer<String> remarks) {
+        Catalogs all = new Catalogs(stores.names().size() > 1, remarks);
+        for (String store : stores.names()) {
+            try {
+                all.own.add(stores.storage(store, host));
+                all.add(all.own.getLast(), host);
+            } catch (IOException e) {
+                all.failed(store, e);
+            }
+        }
+        return all;
+    }
+
+    private void add(ObjectStorage storage, Host host) {
+        catalogs.add(new Named(storage.location(), new Catalog(storage, host.clock(), host.random()::nextLong)));
+    }
+
+    /** @param at null for the latest state */
+    <T> T use(Moment.@Nullable At at, Use<T> use) throws FsException {
+        List<Named> damaged = new ArrayList<>();
+        for (Named named : catalogs) {
+            for (CatalogState state : states(named, at)) {
+                try {
+                    T result = use.with(named.catalog, state);
+                    if (several || !reasons.isEmpty()) {
+                        reasons.forEach(remarks);
+                        remarks.accept("used the catalog in " + named.store + ", as of " + time(state));
+                    }
+                    return result;
+                } catch (ObjectException | CorruptionException e) {
+                    failed(named.store, e);
+                    if (!damaged.contains(named)) {
+                        damaged.add(named);
+                    }
+                } catch (IOException e) {
+                    failed(named.store, e);
+                    break;
+                }
+            }
+        }
+        damaged.forEach(named -> findSound(named, at));
+        String why = String.join("; ", reasons);
+        Damage damage = leastDamaged;
+        if (damage == null) {
+            throw new FsException(errno, why);
+        }
+        throw new FsException(
+                errno,
+                why,
+                new Advice("the latest sound state is of %s, in %s: restore and ls use it with --store %s --at @%d"
+                        .formatted(time(damage.sound), damage.store, damage.store, damage.sound.unixSeconds())));
+    }
+
+    private static String time(CatalogState state) {
+        return LogRow.time(state.unixSeconds());
+    }
+
+    /** Those to try. A time names all states of its second, the latest first: a merge makes a second one. */
+    private List<CatalogState> states(Named named, Moment.@Nullable At at) {
+        try {
+            List<CatalogState> all = named.catalog.states();
+            if (all.isEmpty()) {
+                reasons.add("there is no catalog in '" + named.store + "': name a store whose agent keeps one");
+                return List.of();
+            }
+            CatalogState state = at == null ? all.getLast() : named.catalog.at(at.unixSeconds());
+            if (state == null) {
+                reasons.add("the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME)));
+                return List.of();
+            }
+            return at == null
+                    ? List.of(state)
+                    : all.reversed().stream()
+                            .filter(other -> other.unixSeconds() == state.unixSeconds())
+                            .toList();
+        } catch (IOException e) {
+            failed(named.store, e);
+            return List.of();
+        }
+    }
+
+    private void failed(String store, Exception e) {
+        errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Failures.errno(e);
+        reasons.add("cannot read the catalog in " + store + ": " + Reason.of(e));
+    }
+
+    private void findSound(Named named, Moment.@Nullable At at) {
+        try {
+            Set<CatalogState> damaged = Set.copyOf(named.catalog.verify(_ -> {}));
+            CatalogState sound = named.catalog.states().stream()
+                    .filter(state ->
+                            !damaged.contains(state) && (at == null || state.unixSeconds() <= at.unixSeconds()))
+                    .max(at == null ? Comparator.naturalOrder() : BY_TIME)
+                    .orElse(null);
+            if (sound != null
+                    && !damaged.isEmpty()
+                    && (leastDamaged == null || sound.unixSeconds() > leastDamaged.sound.unixSeconds())) {
+                leastDamaged = new Damage(named.store, named.catalog, damaged, sound);
+            }
+        } catch (IOException | FsException e) {
+            // the first failure is reported
+        }
+    }
+
+    /** After {@link #use} has failed: the catalog with the latest sound state; null if there is none. */
+    @Nullable
+    Damage leastDamaged() {
+        return leastDamaged;
+    }
+
+    @Override
+    public void close() {
+        own.forEach(ObjectStorage::close);
+    }
+}

@@ -1,0 +1,114 @@
+package org.scoutfs.app.archive;
+
+import java.util.Locale;
+import org.scoutfs.archive.catalog.PathHistory.Stored;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.format.DirentType;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.libc.NameText;
+
+/** An inode of a state, as {@code log} and {@code ls} show it. */
+record ShownInode(InodeItem item, Stored stored) {
+    /** By the records of all stores. */
+    static Stored stored(long ino, CatalogInode inode) {
+        ArchiveRecord latest = null;
+        boolean interim = false;
+        for (CatalogInode.Xattr xattr : inode.xattrs()) {
+            ArchiveRecord record =
+                    ContentsChoice.isRecord(xattr) ? ArchiveRecord.parse(NameText.decode(xattr.value())) : null;
+            if (record == null || record.object().ino() != ino) {
+                continue;
+            }
+            if (!ContentsChoice.isInterim(xattr) && record.covers(inode.item())) {
+                return Stored.ARCHIVED;
+            }
+            int order = latest == null ? 1 : Long.compareUnsigned(record.version(), latest.version());
+            if (order > 0 || order == 0 && interim) {
+                latest = record;
+                interim = ContentsChoice.isInterim(xattr);
+            }
+        }
+        return interim && inode.item().size() != 0 ? Stored.INTERIM : Stored.NOT;
+    }
+
+    private boolean isRegular() {
+        return DirentType.REGULAR.isOf(item.mode());
+    }
+
+    /** As {@code ls -l} shows it. */
+    static String mode(int mode) {
+        char type = DirentType.ofMode(mode).map(ShownInode::letter).orElse('?');
+        StringBuilder text = new StringBuilder().append(type);
+        for (int i = 8; i >= 0; i--) {
+            text.append((mode >>> i & 1) == 0 ? '-' : "xwr".charAt(i % 3));
+        }
+        special(text, 3, mode, 04000, 's');
+        special(text, 6, mode, 02000, 's');
+        special(text, 9, mode, 01000, 't');
+        return text.toString();
+    }
+
+    private static void special(StringBuilder text, int at, int mode, int bit, char letter) {
+        if ((mode & bit) != 0) {
+            text.setCharAt(at, text.charAt(at) == 'x' ? letter : Character.toUpperCase(letter));
+        }
+    }
+
+    private static char letter(DirentType type) {
+        return switch (type) {
+            case FIFO -> 'p';
+            case CHAR_DEVICE -> 'c';
+            case DIRECTORY -> 'd';
+            case BLOCK_DEVICE -> 'b';
+            case REGULAR -> '-';
+            case SYMLINK -> 'l';
+            case SOCKET -> 's';
+            case WHITEOUT -> 'w';
+        };
+    }
+
+    /** Type and mode, owner, group, size, and the time of the last change of contents. */
+    String attributes() {
+        return "%s %5s %5s %12s  %s"
+                .formatted(
+                        mode(item.mode()),
+                        Integer.toUnsignedString(item.uid()),
+                        Integer.toUnsignedString(item.gid()),
+                        Long.toUnsignedString(item.size()),
+                        LogRow.time(item.mtime().seconds()));
+    }
+
+    /** Empty if it is no regular file. */
+    String contents() {
+        return !isRegular()
+                ? ""
+                : switch (stored) {
+                    case ARCHIVED -> "archived";
+                    case INTERIM -> "interim copy";
+                    case NOT -> "not archived";
+                };
+    }
+
+    void fields(FieldSink to) {
+        to.text(
+                "type",
+                DirentType.ofMode(item.mode())
+                        .map(DirentType::name)
+                        .orElse("unknown")
+                        .toLowerCase(Locale.ROOT));
+        to.unsigned("mode", item.mode() & 07777);
+        to.unsigned("uid", Integer.toUnsignedLong(item.uid()));
+        to.unsigned("gid", Integer.toUnsignedLong(item.gid()));
+        to.unsigned("size", item.size());
+        to.signed("mtime", item.mtime().seconds());
+        if (isRegular()) {
+            to.flag("archived", stored == Stored.ARCHIVED);
+            if (stored == Stored.INTERIM) {
+                to.flag("interim", true);
+            }
+        }
+    }
+}

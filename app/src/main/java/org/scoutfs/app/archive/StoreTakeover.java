@@ -1,0 +1,102 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.common.Advice;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Gives stores to a restored volume, unless their own is alive: it is mounted on this host, an agent has a store's
+ * lock, or a catalog gets a new state during the restore. A mount of another host without an agent cannot be seen.
+ */
+final class StoreTakeover {
+    private final Host host;
+    private final List<ArchiveStore> stores;
+
+    /** The number of the latest state of each store, when the restore began. */
+    private final Map<ArchiveStore, Integer> latest = new HashMap<>();
+
+    /** @throws FsException EBUSY if the volume is alive */
+    StoreTakeover(Host host, List<ArchiveStore> stores) throws FsException, InterruptedException {
+        this.host = host;
+        this.stores = List.copyOf(stores);
+        Map<ArchiveStore, IOException> _ = requireLost("to try a restore beside it use --drill; to replace that volume,"
+                + " stop its agents and unmount it first");
+    }
+
+    /** @return the stores of which that is not known, and why */
+    private Map<ArchiveStore, IOException> requireLost(String advice) throws FsException, InterruptedException {
+        Map<ArchiveStore, IOException> unknown = new HashMap<>();
+        List<MountFacts> mounts = MountFacts.all(MountFacts.RUN);
+        for (ArchiveStore store : stores) {
+            try {
+                String why = whyAlive(store, mounts);
+                if (why != null) {
+                    throw new FsException(Errno.EBUSY, why, new Advice(advice));
+                }
+            } catch (IOException e) {
+                unknown.put(store, e);
+            }
+        }
+        return unknown;
+    }
+
+    private @Nullable String whyAlive(ArchiveStore store, List<MountFacts> mounts) throws IOException {
+        if (store.isLocked()) {
+            return "an agent archives into " + store.location() + ", so its volume is alive";
+        }
+        for (MountFacts mount : mounts) {
+            // a daemon answers for a moment after its volume was unmounted
+            if (mount.fsid().equals(HexFormat.of().toHexDigits(store.fsid()))
+                    && LocalMounts.at(NameText.path(mount.mountPoint())) != null) {
+                return "the volume of " + store.location() + " is mounted at " + mount.mountPoint();
+            }
+        }
+        CatalogState state = new Catalog(store.storage(), host.clock()).latest();
+        int number = state == null ? -1 : state.number();
+        return latest.computeIfAbsent(store, _ -> number) == number
+                ? null
+                : "an agent has archived into " + store.location() + " meanwhile, so its volume is alive";
+    }
+
+    /**
+     * @param state that the volume was made of
+     * @param remarks gets a sentence for each store that cannot be written
+     * @throws FsException EBUSY if their volume is alive now
+     */
+    void give(CatalogState state, long fsid, Consumer<String> remarks) throws FsException, InterruptedException {
+        Map<ArchiveStore, IOException> failed = requireLost("the stores stay with it, and the new volume can only stage"
+                + " from them, as after --drill; 'scoutfs archive adopt' gives them to the new one");
+        for (ArchiveStore store : stores) {
+            try {
+                if (!failed.containsKey(store)) {
+                    Handover.toRestored(host, store, state, fsid);
+                }
+            } catch (IOException e) {
+                failed.put(store, e);
+            }
+            IOException why = failed.get(store);
+            if (why != null) {
+                remarks.accept("the new volume can only stage from " + store.location() + ", which cannot be written ("
+                        + Reason.of(why) + "). To archive again, make a new store with 'scoutfs archive init' and name"
+                        + " both to the agents: they fill the new one from the old one. Or make it writable, and run"
+                        + " 'scoutfs archive adopt'");
+            }
+        }
+    }
+}

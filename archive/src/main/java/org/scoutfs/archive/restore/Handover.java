@@ -1,0 +1,78 @@
+package org.scoutfs.archive.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/** Gives a store to another volume. The former owner can still stage from it. */
+public final class Handover {
+    /** An attribute of the root directory: the fsid of the volume in whose place this one was restored. */
+    private static final String REPLACES = CatalogKeeper.ROOT_MARKS + "replaces";
+
+    /** No volume has this token, so the next agent begins a new history. */
+    private static final String TOKEN = "given";
+
+    private Handover() {}
+
+    /** Lets a restored volume {@linkplain #mayAdopt adopt} the stores that cannot be given to it now. */
+    public static void markSuccessor(Volume volume, long formerFsid) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            root.setRecord(REPLACES, HexFormat.of().toHexDigits(formerFsid));
+        }
+        volume.sync();
+    }
+
+    /** Whether a volume has owned a store, or was restored in the place of its owner. */
+    public static boolean mayAdopt(Volume volume, ArchiveStore store) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return store.isReadBy(volume.fsid())
+                    || HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
+        }
+    }
+
+    /**
+     * Gives a store to a volume that was restored. The state that it was made of becomes the latest one, or that of the
+     * same time if it is of another store: the volume may be lost before its agent has written one.
+     */
+    public static void toRestored(Host host, ArchiveStore store, CatalogState state, long fsid) throws IOException {
+        Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
+        CatalogState same = catalog.states().contains(state) ? state : catalog.at(state.unixSeconds());
+        CatalogState begin = same == null ? catalog.latest() : same;
+        endHistory(store, catalog);
+        try {
+            if (begin != null) {
+                catalog.renew(begin);
+            }
+        } catch (ObjectException e) {
+            // this store's catalog is damaged: the first agent writes a complete state
+        }
+        store.giveTo(fsid);
+    }
+
+    /** Gives a store to a volume that {@link #mayAdopt} it. */
+    public static void toMounted(Host host, ArchiveStore store, Volume volume) throws IOException {
+        endHistory(store, new Catalog(store.storage(), host.clock(), host.random()::nextLong));
+        store.giveTo(volume.fsid());
+    }
+
+    private static void endHistory(ArchiveStore store, Catalog catalog) throws IOException {
+        store.checkOwner();
+        StoreHistory history = StoreHistory.read(store.storage());
+        List<Integer> begins = new ArrayList<>(history == null ? List.of() : history.begins());
+        CatalogState latest = catalog.latest();
+        begins.add(latest == null ? 0 : latest.number() + 1);
+        new StoreHistory(TOKEN, "none", begins, StorePosition.START).write(store.storage());
+    }
+}

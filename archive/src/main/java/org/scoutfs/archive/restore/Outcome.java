@@ -1,0 +1,29 @@
+package org.scoutfs.archive.restore;
+
+/** Which contents a restored file gets. */
+public enum Outcome {
+    /** Those that it had in the state. */
+    EXACT(""),
+    EARLIER_VERSION("the store has only an earlier version of it"),
+    INTERIM("the store has only an interim copy, which was read while the file was in use"),
+    EARLIER_FILE("the store has nothing of it, so this is the last file that had its name before"),
+    /** Known without reading: the file keeps its records, since the store may be repaired. */
+    DAMAGED("its copy in the store is damaged or missing"),
+    UNFILLED("the store had none of its contents yet");
+
+    private final String text;
+
+    Outcome(String text) {
+        this.text = text;
+    }
+
+    /** Why, for a line that names the file. */
+    public String text() {
+        return text;
+    }
+
+    /** Whether the file can be read, as far as is known. */
+    public boolean isFilled() {
+        return this != DAMAGED && this != UNFILLED;
+    }
+}

@@ -1,0 +1,194 @@
+package org.scoutfs.archive.restore;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.CorruptionException;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.DirentType;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Finds the last file with contents that a path had in earlier states of the same history, as long as each of them has
+ * that path. One thread.
+ *
+ * <p>Paths are searched in batches, as a tree: a state costs one reading of each directory on the way to those that are
+ * still open. Most unfilled files are new, so the first state ends their search.
+ */
+final class Predecessors {
+    private static final int BATCH = 100_000;
+    private static final int MAX_STATES = 1000;
+
+    /** Of one batch, in entries that are read: some seconds. */
+    private static final long MAX_WORK = 100_000_000;
+
+    private static final int INODE_WORK = 50;
+
+    private final Catalog catalog;
+    private final CatalogState state;
+    private final CatalogLookup present;
+    private final ContentsChoice choice;
+    private final TreeName root;
+    private final Found found;
+    private @Nullable List<CatalogState> earlier;
+
+    /** By directory, the names on the way to paths that are still open. */
+    private Map<TreeName, Map<String, TreeName>> open = new HashMap<>();
+
+    private int names;
+    private long work;
+
+    /** Receives what is found. */
+    @FunctionalInterface
+    interface Found {
+        /**
+         * A name had this inode.
+         *
+         * @param directory that had the name then
+         */
+        void predecessor(TreeName name, CatalogLookup then, long directory, long ino) throws FsException, IOException;
+    }
+
+    /** @param ino that the directory's path had in an earlier state */
+    private record Directory(TreeName name, long ino) {}
+
+    Predecessors(
+            Catalog catalog,
+            CatalogState state,
+            CatalogLookup present,
+            ContentsChoice choice,
+            TreeName root,
+            Found found) {
+        this.catalog = catalog;
+        this.state = state;
+        this.present = present;
+        this.choice = choice;
+        this.root = root;
+        this.found = found;
+    }
+
+    /** Searches for a file now, or with the next {@link #flush}. */
+    void add(TreeName file) throws FsException, IOException {
+        names += insert(open, file);
+        if (names >= BATCH) {
+            flush();
+        }
+    }
+
+    /** @return how many names are new in the tree */
+    private static int insert(Map<TreeName, Map<String, TreeName>> tree, TreeName file) {
+        int added = 0;
+        for (TreeName name = file; name.parent != null; name = name.parent) {
+            if (tree.computeIfAbsent(name.parent, _ -> new HashMap<>()).put(name.text(), name) != null) {
+                break;
+            }
+            added++;
+        }
+        return added;
+    }
+
+    void flush() throws FsException, IOException {
+        work = 0;
+        for (CatalogState before : open.isEmpty() ? List.<CatalogState>of() : earlier()) {
+            if (open.isEmpty() || work >= MAX_WORK) {
+                break;
+            }
+            try {
+                open = search(catalog.lookup(before, present));
+            } catch (ObjectException | CorruptionException e) {
+                // a damaged state is passed over like one that was pruned
+            }
+        }
+        open.clear();
+        names = 0;
+    }
+
+    /** Newest first. */
+    private List<CatalogState> earlier() throws IOException {
+        if (earlier == null) {
+            List<List<CatalogState>> histories = catalog.histories();
+            CatalogState origin = origin(histories);
+            earlier = histories.stream()
+                    .filter(history -> history.contains(origin))
+                    .flatMap(history -> history.subList(0, history.indexOf(origin)).reversed().stream())
+                    .limit(MAX_STATES)
+                    .toList();
+        }
+        return earlier;
+    }
+
+    /** A state that a restore has {@linkplain Catalog#renew renewed} has the past of its original. */
+    private CatalogState origin(List<List<CatalogState>> histories) {
+        return state.seq() != 0
+                ? state
+                : histories.stream()
+                        .flatMap(List::stream)
+                        .filter(other -> other.id() == state.id() && other.seq() != 0 && other.compareTo(state) < 0)
+                        .findFirst()
+                        .orElse(state);
+    }
+
+    /** @return the paths that the state has, but without contents */
+    private Map<TreeName, Map<String, TreeName>> search(CatalogLookup then) throws FsException, IOException {
+        Map<TreeName, Map<String, TreeName>> left = new HashMap<>();
+        Deque<Directory> directories = new ArrayDeque<>(List.of(new Directory(root, root.ino())));
+        while (!directories.isEmpty()) {
+            Directory directory = directories.pop();
+            Map<String, TreeName> wanted = new HashMap<>(Objects.requireNonNull(open.get(directory.name)));
+            CatalogLookup.Cursor entries = then.cursor(directory.ino);
+            work += INODE_WORK;
+            for (Entry entry = entries.next(); entry != null && !wanted.isEmpty(); entry = entries.next()) {
+                work++;
+                TreeName name = wanted.remove(NameText.decode(entry.name()));
+                if (name == null || entry.type() != name.entry.type()) {
+                    continue;
+                }
+                if (entry.type() == DirentType.DIRECTORY.code()) {
+                    if (hasSameAccess(name.ino(), then, entry.ino())) {
+                        directories.push(new Directory(name, entry.ino()));
+                    }
+                } else if (hasContents(then, entry.ino())) {
+                    found.predecessor(name, then, directory.ino, entry.ino());
+                } else {
+                    insert(left, name);
+                }
+            }
+        }
+        return left;
+    }
+
+    /** The files of another user's directory must not appear in the one that has taken its name. */
+    private boolean hasSameAccess(long ino, CatalogLookup then, long earlierIno) throws FsException, IOException {
+        if (ino == earlierIno) {
+            return true;
+        }
+        CatalogInode is = present.inode(ino);
+        CatalogInode was = then.inode(earlierIno);
+        if (is == null || was == null) {
+            return false;
+        }
+        InodeItem a = is.item();
+        InodeItem b = was.item();
+        return a.uid() == b.uid() && a.gid() == b.gid() && a.mode() == b.mode();
+    }
+
+    private boolean hasContents(CatalogLookup then, long ino) throws FsException, IOException {
+        work += INODE_WORK;
+        CatalogInode inode = then.inode(ino);
+        return inode != null
+                && inode.item().size() != 0
+                && choice.inspect(ino, inode).outcome().isFilled();
+    }
+}

@@ -1,0 +1,88 @@
+package org.scoutfs.archive.restore;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.InodeSet;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.DirentType;
+import org.scoutfs.libc.NameText;
+
+/** An entry of a state, with the directories above it. Equal only to itself. */
+final class TreeName {
+    /** Null for the root. */
+    final @Nullable TreeName parent;
+
+    final Entry entry;
+
+    /** Receives regular files. */
+    @FunctionalInterface
+    interface Visitor {
+        /** @return whether to go on */
+        boolean file(TreeName name) throws FsException, IOException;
+    }
+
+    private record Open(TreeName directory, CatalogLookup.Cursor entries) {}
+
+    TreeName(@Nullable TreeName parent, Entry entry) {
+        this.parent = parent;
+        this.entry = entry;
+    }
+
+    long ino() {
+        return entry.ino();
+    }
+
+    boolean isDirectory() {
+        return entry.type() == DirentType.DIRECTORY.code();
+    }
+
+    boolean isRegular() {
+        return entry.type() == DirentType.REGULAR.code();
+    }
+
+    String text() {
+        return NameText.decode(entry.name());
+    }
+
+    /** From the root, with a slash at its start. */
+    String path() {
+        Deque<String> names = new ArrayDeque<>();
+        for (TreeName name = this; name.parent != null; name = name.parent) {
+            names.addFirst(name.text());
+        }
+        return "/" + String.join("/", names);
+    }
+
+    /**
+     * Visits this file, or the regular files below this directory. Does not recurse: users make trees of any depth.
+     *
+     * @param enters which directories are read
+     */
+    void walk(CatalogLookup state, LongPredicate enters, Visitor visitor) throws FsException, IOException {
+        InodeSet entered = new InodeSet();
+        Deque<Open> open = new ArrayDeque<>();
+        for (TreeName name = this; name != null; name = next(open)) {
+            if (name.isDirectory() && enters.test(name.ino()) && entered.add(name.ino())) {
+                open.push(new Open(name, state.cursor(name.ino())));
+            } else if (name.isRegular() && !visitor.file(name)) {
+                return;
+            }
+        }
+    }
+
+    private static @Nullable TreeName next(Deque<Open> open) throws FsException, IOException {
+        while (!open.isEmpty()) {
+            Entry entry = open.getFirst().entries.next();
+            if (entry != null) {
+                return new TreeName(open.getFirst().directory, entry);
+            }
+            open.pop();
+        }
+        return null;
+    }
+}

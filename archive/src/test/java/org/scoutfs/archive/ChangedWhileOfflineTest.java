@@ -15,6 +15,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -29,9 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
-import org.scoutfs.archive.prune.KeptObjects;
-import org.scoutfs.archive.prune.PackPruner;
-import org.scoutfs.archive.prune.Pruner;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
@@ -295,9 +295,16 @@ class ChangedWhileOfflineTest {
                         0,
                         false);
             }
-            new Pruner(volume, stores.getFirst(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
-            new PackPruner(volume, stores.getLast(), clock, log, new KeptObjects(), Long.MIN_VALUE, false).prune();
             for (ArchiveStore store : stores) {
+                try (Stream<Path> files = Files.walk(store.directories().getFirst())) {
+                    for (Path path : files.toList()) {
+                        Files.setLastModifiedTime(path, FileTime.fromMillis(0));
+                    }
+                }
+                assertThat(new Prune(volume, store, node.host, log, new PruneOptions(0, 0, false))
+                                .run()
+                                .kept())
+                        .isEqualTo(2);
                 assertThat(verify(store, false)).as("no record names it").isOne();
             }
             stage(true);

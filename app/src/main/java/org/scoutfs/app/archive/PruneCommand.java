@@ -4,18 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.catalog.Pruned;
-import org.scoutfs.archive.prune.KeptObjects;
-import org.scoutfs.archive.prune.PackPruner;
-import org.scoutfs.archive.prune.Pruner;
-import org.scoutfs.archive.prune.Pruning;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.CommandWithHelp;
-import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
@@ -64,33 +59,20 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
 
     @Override
     public Integer call() throws FsException, IOException {
+        PruneOptions options = new PruneOptions(minAge, keepStates == null ? minAge : keepStates, dryRun);
+        long problems = 0;
         try (Host host = Host.system()) {
             List<ArchiveStore> stores = target.stores(host);
             AgentLog log = target.log();
             try (Volume volume = target.volume(stores)) {
                 Ownership.requireOwner(volume, stores);
-                // what was changed or removed a moment ago counts as changed or removed
-                volume.sync();
                 for (ArchiveStore store : stores) {
-                    log.plain((stores.size() == 1 ? "" : store.location() + ": ") + prune(volume, store, host, log));
+                    Prune.Result result = new Prune(volume, store, host, log, options).run();
+                    log.plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));
+                    problems += result.problems();
                 }
             }
         }
-        return 0;
-    }
-
-    private String prune(Volume volume, ArchiveStore store, Host host, AgentLog log) throws FsException, IOException {
-        Catalog catalog = new Catalog(store.storage(), host.clock());
-        Pruned states = catalog.prune(keepStates == null ? minAge : keepStates, dryRun);
-        if (!states.states().isEmpty()) {
-            log.plain((dryRun ? "would remove " : "removed ")
-                    + Counted.of(states.states().size(), "state") + " of the catalog");
-        }
-        KeptObjects history = KeptObjects.of(catalog, store);
-        Pruning pruning = store.version() >= 3
-                ? new PackPruner(volume, store, host.clock(), log, history, minAge, dryRun)
-                : new Pruner(volume, store, host.clock(), log, history, minAge, dryRun);
-        pruning.prune();
-        return pruning.summary();
+        return problems == 0 ? 0 : 1;
     }
 }

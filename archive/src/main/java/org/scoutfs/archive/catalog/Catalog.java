@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
-import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -178,34 +176,14 @@ public final class Catalog {
         return new CatalogLookup(states.segments(state), readers);
     }
 
-    /** How many records {@link #forEachInode} reads. */
-    public long records() throws IOException {
-        return states.named(states.list()).stream().mapToLong(Segment::records).sum();
-    }
-
     /**
-     * All that any state knows of inodes, also of those that do not exist any more; in no order, and an inode as often
-     * as it has changed.
-     */
-    public void forEachInode(InodeVisitor visitor) throws FsException, IOException {
-        Set<Segment> named = states.named(states.list());
-        for (Segment segment : named) {
-            segments.all(List.of(segment)).forEach(record -> {
-                if (record.kind() == CatalogRecord.Kind.INODE) {
-                    visitor.inode(record.ino(), CatalogInode.decode(record.value()));
-                }
-            });
-        }
-    }
-
-    /**
-     * Removes states that are older than a time or closer to each other than is of use, and then segments that no state
-     * needs. The latest state stays.
+     * Begins to remove old states, and the segments that only they need.
      *
-     * @param dryRun only says what it would remove
+     * @param nowSeconds Unix time
+     * @param dryRun only finds out what it would remove
      */
-    public Pruned prune(long keepSeconds, boolean dryRun) throws IOException {
-        return new CatalogPruner(segments, states, clock.wallTime().seconds(), dryRun).prune(keepSeconds);
+    public CatalogPruner pruner(long nowSeconds, boolean dryRun) {
+        return new CatalogPruner(storage, segments, states, nowSeconds, dryRun);
     }
 
     /**

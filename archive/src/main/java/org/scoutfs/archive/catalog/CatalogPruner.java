@@ -2,41 +2,161 @@ package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.common.Failures;
+import org.scoutfs.error.FsException;
 
-/** Removes states, and then segments that no state names. The order matters, see the package page. */
-final class CatalogPruner {
+/**
+ * Removes states, and then segments that no state names. The order matters, see the package page. In between it gives
+ * the inodes of the states that stay. One thread.
+ */
+public final class CatalogPruner {
+    private final ObjectStorage storage;
     private final StoredSegments segments;
     private final StoredStates states;
     private final long now;
     private final boolean dryRun;
 
-    CatalogPruner(StoredSegments segments, StoredStates states, long now, boolean dryRun) {
+    private final List<CatalogState> removed = new ArrayList<>();
+    private LatestState.@Nullable Previous previous;
+
+    /** A state that stays cannot be read, so what it needs is unknown. */
+    public static final class DamagedStateException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final long unixSeconds;
+        private final boolean latest;
+
+        private DamagedStateException(CatalogState state, boolean latest, String why, Exception cause) {
+            super(why, cause);
+            this.unixSeconds = state.unixSeconds();
+            this.latest = latest;
+        }
+
+        /** The time of the state; all later ones are sound. */
+        public long unixSeconds() {
+            return unixSeconds;
+        }
+
+        public boolean isLatest() {
+            return latest;
+        }
+    }
+
+    CatalogPruner(ObjectStorage storage, StoredSegments segments, StoredStates states, long now, boolean dryRun) {
+        this.storage = storage;
         this.segments = segments;
         this.states = states;
         this.now = now;
         this.dryRun = dryRun;
     }
 
-    Pruned prune(long keepSeconds) throws IOException {
-        List<CatalogState> unneeded = Retention.unneeded(states.list(), keepSeconds, now);
-        if (!dryRun) {
+    /** Removes states that are older than a time, or closer to each other than is of use. The latest state stays. */
+    public void removeStates(long keepSeconds) throws IOException {
+        List<Retention.Stored> all = list();
+        StoreHistory history = StoreHistory.read(storage);
+        List<CatalogState> unneeded =
+                Retention.unneeded(all, history == null ? List.of() : history.begins(), keepSeconds, now);
+        previous = previous(all, history == null ? 0 : history.firstState());
+        if (!dryRun && !unneeded.isEmpty()) {
             states.delete(unneeded);
         }
-        // again: others may have published meanwhile
-        List<CatalogState> kept = new ArrayList<>(states.list());
-        kept.removeAll(Set.copyOf(unneeded));
-        Set<String> named = states.named(kept).stream().map(Segment::name).collect(Collectors.toSet());
+        removed.addAll(unneeded);
+    }
+
+    private List<Retention.Stored> list() throws IOException {
+        List<Retention.Stored> all = new ArrayList<>();
+        storage.forEach(CatalogState.FOLDER, object -> {
+            CatalogState state = CatalogState.parse(object.name());
+            if (state != null) {
+                all.add(new Retention.Stored(state, object.modifiedSeconds()));
+            }
+            return true;
+        });
+        all.sort(Comparator.comparing(Retention.Stored::state));
+        return all;
+    }
+
+    /** The state that was published before the volume was read for the latest one. Merges repeat a seq. */
+    private LatestState.@Nullable Previous previous(List<Retention.Stored> all, int firstState) throws IOException {
+        Retention.Stored found = null;
+        for (Retention.Stored one : all) {
+            if (one.state().number() >= firstState
+                    && Long.compareUnsigned(
+                                    one.state().seq(), all.getLast().state().seq())
+                            < 0
+                    && (found == null || found.state().seq() != one.state().seq())) {
+                found = one;
+            }
+        }
+        try {
+            return found == null
+                    ? null
+                    : new LatestState.Previous(states.segments(found.state()), found.storedSeconds());
+        } catch (ObjectException e) {
+            return null;
+        }
+    }
+
+    /** Listed again: others may have published meanwhile. */
+    private List<Retention.Stored> kept() throws IOException {
+        Set<CatalogState> gone = Set.copyOf(removed);
+        return list().stream().filter(one -> !gone.contains(one.state())).toList();
+    }
+
+    /**
+     * Gives each inode that exists in a state that stays, in each of its forms, in no order and some more than once.
+     *
+     * @return null if there is no state
+     */
+    public @Nullable LatestState forEachKeptInode(Catalog.InodeVisitor visitor)
+            throws IOException, DamagedStateException {
+        StateInodes inodes = new StateInodes(segments, visitor);
+        LatestState latest = null;
+        for (Retention.Stored one : kept().reversed()) {
+            CatalogState state = one.state();
+            try {
+                List<Segment> own = states.segments(state);
+                if (latest == null) {
+                    InodeSet existing = new InodeSet();
+                    inodes.readAll(state, own, existing);
+                    latest = new LatestState(one, own, existing, previous, new SegmentReaders(segments));
+                } else {
+                    inodes.readEarlier(state, own);
+                }
+            } catch (ObjectException e) {
+                throw new DamagedStateException(state, latest == null, String.valueOf(e.getMessage()), e);
+            } catch (FsException e) {
+                throw new DamagedStateException(state, latest == null, Failures.line(e), e);
+            }
+        }
+        return latest;
+    }
+
+    /** Removes no segment while the list of a state that stays cannot be read. */
+    public Pruned removeSegments() throws IOException {
+        Set<String> named;
+        try {
+            named = states.named(kept().stream().map(Retention.Stored::state).toList()).stream()
+                    .map(Segment::name)
+                    .collect(Collectors.toSet());
+        } catch (ObjectException e) {
+            return new Pruned(removed, List.of(), 0);
+        }
         List<ObjectStorage.Info> others = segments.others(named, now - Retention.DAY);
         List<String> names = others.stream().map(ObjectStorage.Info::name).toList();
-        if (!dryRun) {
+        if (!dryRun && !names.isEmpty()) {
             segments.delete(names);
         }
         return new Pruned(
-                unneeded,
+                removed,
                 names,
                 others.stream().mapToLong(ObjectStorage.Info::bytes).sum());
     }

@@ -11,14 +11,14 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 
 /** A file for what does not fit into memory. It has no name any more, so it is gone when this process ends. */
-final class TemporaryFile implements SegmentBytes, AutoCloseable {
+public final class TemporaryFile implements SegmentBytes, AutoCloseable {
     /** May be large; {@code /tmp} is often in memory. */
     private static final Path LARGE = Path.of("/var/tmp");
 
     private final Path folder;
     private final FileChannel channel;
 
-    TemporaryFile() throws IOException {
+    public TemporaryFile() throws IOException {
         folder = Files.isWritable(LARGE) ? LARGE : Path.of(System.getProperty("java.io.tmpdir"));
         Path file = Files.createTempFile(folder, "scoutfs-catalog", null);
         channel = FileChannel.open(
@@ -40,7 +40,7 @@ final class TemporaryFile implements SegmentBytes, AutoCloseable {
     }
 
     /** Writes all behind what was written before. */
-    void write(ByteBuffer bytes) throws IOException {
+    public void write(ByteBuffer bytes) throws IOException {
         try {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);

@@ -21,7 +21,7 @@
  *   <li>Nothing is taken for a record whose checksum was not compared.
  * </ol>
  *
- * <p>{@link org.scoutfs.archive.catalog.Catalog#prune} removes states first, looks again which there are, and then
+ * <p>{@link org.scoutfs.archive.catalog.CatalogPruner} removes states first, looks again which there are, and then
  * removes segments that none of them names and that are older than a day. Who publishes looks afterwards whether the
  * state before is still there: if it is, prune has seen the new one; if not, the new one is withdrawn. Segments of a
  * killed agent go in the same way.

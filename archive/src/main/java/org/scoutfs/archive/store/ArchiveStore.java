@@ -118,6 +118,11 @@ public final class ArchiveStore implements AutoCloseable {
         return layout.recordName();
     }
 
+    /** Whether the same contents may be written again under the name of an object that is there. */
+    public boolean reusesNames() {
+        return layout.reusesNames();
+    }
+
     /** Whether small files share objects. */
     public boolean isPacked() {
         return mark.packs();

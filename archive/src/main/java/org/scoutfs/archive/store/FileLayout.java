@@ -57,6 +57,11 @@ final class FileLayout implements Layout {
         return ArchiveStore.RECORD;
     }
 
+    @Override
+    public boolean reusesNames() {
+        return true;
+    }
+
     private Path objects() {
         return root.resolve("objects");
     }

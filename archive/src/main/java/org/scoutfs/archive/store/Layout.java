@@ -9,6 +9,11 @@ interface Layout {
     /** The extended attribute in which files say where they are. */
     String recordName();
 
+    /** Whether an object may be written again under the name of one that is there. */
+    default boolean reusesNames() {
+        return false;
+    }
+
     /** Begins an object of its own for a file. */
     ObjectWriter write(FileVersion file) throws IOException;
 

@@ -43,6 +43,11 @@ public final class MovedObjects {
         last = Map.entry("", Map.of());
     }
 
+    /** Called before the pack is removed: the list is the only way to its contents then. */
+    public void makeDurable(String pack) throws IOException {
+        storage.makeDurable(PREFIX + pack);
+    }
+
     /** By the offsets in the pack; empty if nothing has moved. */
     public SortedMap<Long, Place.Part> read(String pack) throws IOException {
         SortedMap<Long, Place.Part> places = new TreeMap<>();

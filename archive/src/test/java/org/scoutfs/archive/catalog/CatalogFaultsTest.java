@@ -42,7 +42,7 @@ class CatalogFaultsTest {
             volume.change(20);
             expectedBySeq.put(volume.seq, volume.records());
             latest = catalog.merge(clock.publish(catalog, volume, latest));
-            catalog.prune(3 * Retention.DAY, false);
+            clock.prune(catalog, 3 * Retention.DAY, false);
         }
     }
 
@@ -80,9 +80,9 @@ class CatalogFaultsTest {
         assertThat(storage.objects).hasSize(before.size() + 1);
 
         clock.seconds += Retention.DAY;
-        assertThat(catalog.prune(Long.MAX_VALUE, false).segments()).isEmpty();
+        assertThat(clock.prune(catalog, Long.MAX_VALUE, false).segments()).isEmpty();
         clock.seconds++;
-        Pruned pruned = catalog.prune(Long.MAX_VALUE, false);
+        Pruned pruned = clock.prune(catalog, Long.MAX_VALUE, false);
         assertThat(pruned.segments()).hasSize(1);
         assertThat(pruned.bytes()).isPositive();
         assertThat(storage.objects.keySet()).containsExactlyElementsOf(before);
@@ -95,7 +95,7 @@ class CatalogFaultsTest {
         work(catalog, new ModelVolume(new Random(SEED)), 7);
         // leaves no segment that no state needs
         clock.seconds += 2 * Retention.DAY;
-        catalog.prune(Long.MAX_VALUE, false);
+        clock.prune(catalog, Long.MAX_VALUE, false);
         Random random = new Random(SEED);
         int told = 0;
         for (String name : List.copyOf(storage.objects.keySet())) {

@@ -26,6 +26,12 @@ final class CatalogFixture implements HostClock {
         }
     }
 
+    Pruned prune(Catalog catalog, long keepSeconds, boolean dryRun) throws IOException {
+        CatalogPruner pruner = catalog.pruner(seconds, dryRun);
+        pruner.removeStates(keepSeconds);
+        return pruner.removeSegments();
+    }
+
     @Override
     public long nanoTime() {
         return seconds * 1_000_000_000L;

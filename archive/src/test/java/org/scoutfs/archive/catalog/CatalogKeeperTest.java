@@ -103,7 +103,7 @@ class CatalogKeeperTest {
                 volume.change(10);
                 other.update();
             }
-            catalog.prune(Retention.DAY, false);
+            clock.prune(catalog, Retention.DAY, false);
             volume.change(10);
             assertThatThrownBy(keeper::update).hasMessageContaining("begin again with the latest state");
             assertThat(keeper.update()).isNotNull();

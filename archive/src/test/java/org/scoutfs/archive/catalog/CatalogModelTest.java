@@ -43,8 +43,8 @@ class CatalogModelTest {
                 expected.put(latest, volume.records());
             }
             if (random.nextInt(10) == 0) {
-                Pruned said = catalog.prune(10 * Retention.DAY, true);
-                assertThat(catalog.prune(10 * Retention.DAY, false)).isEqualTo(said);
+                Pruned said = clock.prune(catalog, 10 * Retention.DAY, true);
+                assertThat(clock.prune(catalog, 10 * Retention.DAY, false)).isEqualTo(said);
                 assertThat(catalog.states()).noneMatch(said.states()::contains);
                 checkAll(catalog, expected);
             }

@@ -16,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.prune.KeptObjects;
-import org.scoutfs.archive.prune.Pruner;
 import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.volume.Volume;
@@ -163,40 +161,5 @@ class ReleaserTest {
         assertThat(policy.excess(new Volume.Space(0, 0))).isZero();
         assertThat(ReleasePolicy.NEVER.excess(new Volume.Space(1000, 0))).isZero();
         assertThat(ReleasePolicy.NEVER.byAge()).isFalse();
-    }
-
-    @Test
-    void pruneKeepsWhatAFileCanComeBackFrom() throws Exception {
-        long present = archived(5000);
-        long changed = archived(6000);
-        f.volume.write(changed, bytes(8, 6000));
-        f.archiver().pass(false);
-        touch(changed);
-        long gone = archived(7000);
-        Path goneObject = TestStores.path(f.store(), f.record(gone).object());
-        f.volume.unlink(gone);
-        f.clock.pass(1000);
-        new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 1001, false).prune();
-        assertThat(goneObject).exists();
-        Pruner dry = new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 1000, true);
-        dry.prune();
-        assertThat(goneObject).exists();
-        assertThat(dry.summary()).startsWith("would remove 2 objects");
-        Pruner pruner = new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 1000, false);
-        pruner.prune();
-        assertThat(pruner.summary()).startsWith("removed 2 objects").endsWith("kept 2");
-        assertThat(goneObject).doesNotExist();
-        for (long ino : List.of(present, changed)) {
-            assertThat(f.release(ino)).isEqualTo(Outcome.RELEASED);
-        }
-    }
-
-    @Test
-    void pruneKeepsTheObjectsOfAnInodeWithoutAName() throws Exception {
-        long ino = archived(5000);
-        f.volume.inode(ino).named = false;
-        f.clock.pass(1000);
-        new Pruner(f.volume, f.store(), f.clock, f.log, new KeptObjects(), 0, false).prune();
-        assertThat(TestStores.path(f.store(), f.record(ino).object())).exists();
     }
 }

@@ -1,0 +1,77 @@
+package org.scoutfs.archive.prune;
+
+import java.io.IOException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.error.FsException;
+
+/** Finds the control data of objects that are gone, and what killed writers have left. One thread. */
+final class Orphans {
+    static final String TEMPORARIES = "tmp/";
+
+    private final ArchiveStore store;
+    private final Deletions deletions;
+    private final long memoryBytes;
+
+    Orphans(ArchiveStore store, Deletions deletions, long memoryBytes) {
+        this.store = store;
+        this.deletions = deletions;
+        this.memoryBytes = memoryBytes;
+    }
+
+    /** @param cutOff those with a later time stay */
+    void removeTemporaries(long cutOff) throws FsException, IOException {
+        forEach(TEMPORARIES, object -> {
+            if (object.modifiedSeconds() <= cutOff) {
+                deletions.add(object, 1);
+            }
+        });
+    }
+
+    /** A table is written after its object, and removed after it: a cold pack is never without its index. */
+    void removeTables() throws FsException, IOException {
+        try (Listing contents = new Listing(memoryBytes)) {
+            for (String folder : ObjectStorage.CONTENTS) {
+                contents.add(store.storage(), folder);
+            }
+            Listing.Names present = contents.names();
+            forEach(ObjectStorage.TABLES, table -> {
+                String object = table.name().substring(ObjectStorage.TABLES.length());
+                if (!present.contains(object) && store.storage().info(object) == null) {
+                    deletions.addUncounted(table);
+                }
+            });
+        }
+    }
+
+    /** Lists that lead to no pack. One that a state needs stays all the same: its pack may be put back from a copy. */
+    void removeMoveLists(StateNeeds states, MoveChains chains) throws FsException, IOException {
+        chains.forget();
+        StateNeeds.Cursor named = states.cursor();
+        forEach(MovedObjects.PREFIX, list -> {
+            String pack = list.name().substring(MovedObjects.PREFIX.length());
+            if (!named.needs(pack) && !leadsToPack(pack, chains)) {
+                deletions.addUncounted(list);
+            }
+        });
+    }
+
+    private static boolean leadsToPack(String pack, MoveChains chains) throws IOException {
+        for (Place.Part to : chains.list(pack).values()) {
+            if (chains.leadsToPack(to)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void forEach(String folder, Listing.Visitor visitor) throws FsException, IOException {
+        try (Listing listing = new Listing(memoryBytes)) {
+            listing.add(store.storage(), folder);
+            listing.forEach(visitor);
+        }
+        deletions.flush();
+    }
+}

@@ -1,0 +1,62 @@
+package org.scoutfs.archive.prune;
+
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.error.Counted;
+
+/** Counts what a prune does, and prints it. One thread. */
+final class Report {
+    private final AgentLog log;
+    private final String location;
+    private final boolean dryRun;
+
+    private long objects;
+    private long bytes;
+    private long kept;
+    private long moved;
+    private long problems;
+
+    Report(AgentLog log, String location, boolean dryRun) {
+        this.log = log;
+        this.location = location;
+        this.dryRun = dryRun;
+    }
+
+    /** For messages. */
+    String where(String object) {
+        return location + "/" + object;
+    }
+
+    void line(String text) {
+        log.plain(text);
+    }
+
+    /** Something stays because of a failure. */
+    void problem(String text) {
+        problems++;
+        log.problem(text);
+    }
+
+    void kept(long count) {
+        kept += count;
+        log.progress("kept " + Counted.of(kept, "object") + ", removed " + objects);
+    }
+
+    /** All objects are decided once more. */
+    void restart() {
+        kept = 0;
+    }
+
+    void removed(Deletions.Entry entry) {
+        objects += entry.objects();
+        bytes += entry.bytes();
+        moved += entry.moved();
+        if (dryRun) {
+            line((entry.moved() == 0 ? "would remove " : "would repack ")
+                    + where(entry.object().name()));
+        }
+    }
+
+    Prune.Result result(int states) {
+        return new Prune.Result(objects, bytes, states, kept, moved, problems);
+    }
+}

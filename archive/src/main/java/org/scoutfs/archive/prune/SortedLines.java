@@ -1,0 +1,174 @@
+package org.scoutfs.archive.prune;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.TemporaryFile;
+
+/**
+ * A set of lines of ASCII that is read in order. What memory does not hold is in a temporary file as sorted runs. One
+ * thread.
+ */
+final class SortedLines implements AutoCloseable {
+    /** Objects and arrays around the characters of a line. */
+    private static final int LINE_BYTES = 56;
+
+    private static final int MIN_BUFFER_BYTES = 4 << 10;
+    private static final int MAX_BUFFER_BYTES = 1 << 20;
+
+    private final long memoryBytes;
+    private final List<String> recent = new ArrayList<>();
+    private long recentBytes;
+
+    private @Nullable TemporaryFile file;
+    private long fileBytes;
+    private final List<Long> runEnds = new ArrayList<>();
+
+    SortedLines(long memoryBytes) {
+        this.memoryBytes = memoryBytes;
+    }
+
+    void add(String line) throws IOException {
+        recent.add(line);
+        recentBytes += line.length() + LINE_BYTES;
+        if (recentBytes >= memoryBytes) {
+            spill();
+        }
+    }
+
+    private void spill() throws IOException {
+        TemporaryFile to = file == null ? new TemporaryFile() : file;
+        file = to;
+        recent.sort(null);
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < recent.size(); i++) {
+            text.append(recent.get(i)).append('\n');
+            if (text.length() >= MAX_BUFFER_BYTES || i == recent.size() - 1) {
+                to.write(ByteBuffer.wrap(text.toString().getBytes(US_ASCII)));
+                fileBytes += text.length();
+                text.setLength(0);
+            }
+        }
+        runEnds.add(fileBytes);
+        recent.clear();
+        recentBytes = 0;
+    }
+
+    /** At the first of the lines that were added so far. */
+    Cursor cursor() throws IOException {
+        Iterator<String> inMemory = recent.stream().sorted().toList().iterator();
+        List<Run> runs = new ArrayList<>(List.of(() -> inMemory.hasNext() ? inMemory.next() : null));
+        int buffer = Math.clamp(memoryBytes / (runEnds.size() + 1), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
+        long start = 0;
+        for (long end : runEnds) {
+            runs.add(new FileRun(Objects.requireNonNull(file), start, end, buffer));
+            start = end;
+        }
+        return new Cursor(runs);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Run {
+        /** Null at the end. */
+        @Nullable
+        String next() throws IOException;
+    }
+
+    private static final class FileRun implements Run {
+        private final TemporaryFile file;
+        private final long end;
+        private final ByteBuffer buffer;
+        private long position;
+
+        FileRun(TemporaryFile file, long start, long end, int bufferBytes) {
+            this.file = file;
+            this.position = start;
+            this.end = end;
+            this.buffer = ByteBuffer.allocate(bufferBytes).limit(0);
+        }
+
+        @Override
+        public @Nullable String next() throws IOException {
+            StringBuilder line = new StringBuilder();
+            while (buffer.hasRemaining() || fill()) {
+                char c = (char) buffer.get();
+                if (c == '\n') {
+                    return line.toString();
+                }
+                line.append(c);
+            }
+            return null;
+        }
+
+        private boolean fill() throws IOException {
+            file.read(position, buffer.clear().limit((int) Math.min(buffer.capacity(), end - position)));
+            position += buffer.flip().limit();
+            return buffer.hasRemaining();
+        }
+    }
+
+    /** Gives each line once. It only moves forward. */
+    static final class Cursor {
+        private record Head(String line, Run run) {}
+
+        private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::line));
+        private String sought = "";
+
+        private Cursor(List<Run> runs) throws IOException {
+            for (Run run : runs) {
+                advance(run);
+            }
+        }
+
+        private void advance(Run run) throws IOException {
+            String line = run.next();
+            if (line != null) {
+                heads.add(new Head(line, run));
+            }
+        }
+
+        private @Nullable String peek() {
+            Head head = heads.peek();
+            return head == null ? null : head.line;
+        }
+
+        /** Null at the end. */
+        @Nullable
+        String next() throws IOException {
+            String line = peek();
+            while (line != null && line.equals(peek())) {
+                advance(heads.remove().run);
+            }
+            return line;
+        }
+
+        /** Skips the lines before a prefix, and says whether the next one begins with it. */
+        boolean seek(String prefix) throws IOException {
+            if (prefix.compareTo(sought) < 0) {
+                // a wrong "no" would delete contents
+                throw new IllegalStateException("'" + prefix + "' is sought after '" + sought + "'");
+            }
+            sought = prefix;
+            String line = peek();
+            for (; line != null && line.compareTo(prefix) < 0; line = peek()) {
+                next();
+            }
+            return line != null && line.startsWith(prefix);
+        }
+    }
+}

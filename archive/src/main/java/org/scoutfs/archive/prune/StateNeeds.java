@@ -1,0 +1,113 @@
+package org.scoutfs.archive.prune;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.catalog.CatalogInode;
+
+/** The places that the kept states of the catalog name, and those that their contents have moved to. One thread. */
+final class StateNeeds implements AutoCloseable {
+    private static final int MAX_LOST = 100_000;
+    private static final int DIGEST_DIGITS = 16;
+
+    private final ArchiveStore store;
+
+    /** Lines {@code OBJECT OFFSET DIGEST}. The space sorts before all characters of names. */
+    private final SortedLines named;
+
+    private final SortedLines moved;
+
+    /**
+     * Digests of contents whose place leads to no pack. Its list may be damaged, and another pack have the only copy.
+     */
+    private final Set<String> lost = new HashSet<>();
+
+    StateNeeds(ArchiveStore store, long memoryBytes) {
+        this.store = store;
+        this.named = new SortedLines(memoryBytes);
+        this.moved = new SortedLines(memoryBytes);
+    }
+
+    void add(long ino, CatalogInode inode) throws IOException {
+        add(ArchiveRecord.of(ino, inode, store));
+        add(ArchiveRecord.interim(ino, inode, store));
+    }
+
+    private void add(@Nullable ArchiveRecord record) throws IOException {
+        if (record != null) {
+            Place.Part in = record.place().in();
+            named.add(key(record.place().object(), in == null ? 0 : in.offset()) + digest(record.object()));
+        }
+    }
+
+    private static String key(String object, long offset) {
+        return object + " " + HexFormat.of().toHexDigits(offset) + " ";
+    }
+
+    private static String digest(ObjectName name) {
+        return name.digest().substring(0, DIGEST_DIGITS);
+    }
+
+    /** Called once, after the last {@link #add}. */
+    void followMoves(Listing contents, Listing lists, MoveChains chains) throws IOException {
+        Listing.Names packs = contents.names();
+        Listing.Names listed = lists.names();
+        SortedLines.Cursor needs = named.cursor();
+        needs.seek(PackWriter.PREFIX);
+        for (String line = needs.next(); line != null && line.startsWith(PackWriter.PREFIX); line = needs.next()) {
+            String[] words = line.split(" ", -1);
+            boolean found = packs.contains(words[0]);
+            if (listed.contains(MovedObjects.PREFIX + words[0])) {
+                Place.Part first = new Place.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0);
+                for (Place.Part part : chains.from(first)) {
+                    moved.add(key(part.object(), part.offset()));
+                }
+                found = chains.leadsToPack(first);
+            }
+            if (!found && lost.size() < MAX_LOST) {
+                lost.add(words[2]);
+            }
+        }
+    }
+
+    /** Whether any copy of some contents may be the only one that a state has. */
+    boolean isLost(ObjectName name) {
+        return lost.size() >= MAX_LOST || lost.contains(digest(name));
+    }
+
+    boolean hasLost() {
+        return !lost.isEmpty();
+    }
+
+    Cursor cursor() throws IOException {
+        return new Cursor(named.cursor(), moved.cursor());
+    }
+
+    /** Is asked in the order of names and offsets. */
+    record Cursor(SortedLines.Cursor named, SortedLines.Cursor moved) {
+        /** Whether anything in an object is needed. */
+        boolean needs(String object) throws IOException {
+            return named.seek(object + " ") || moved.seek(object + " ");
+        }
+
+        boolean needs(Place.Part part) throws IOException {
+            String key = key(part.object(), part.offset());
+            return named.seek(key) || moved.seek(key);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (moved) {
+            named.close();
+        }
+    }
+}

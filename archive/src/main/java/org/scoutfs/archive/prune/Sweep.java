@@ -1,0 +1,189 @@
+package org.scoutfs.archive.prune;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.LatestState;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.PackIndex;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.fs.Modes;
+
+/** Decides each object with contents, in the order of their names. One thread. */
+final class Sweep {
+    private static final Pattern PACK =
+            Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
+    private static final String PROBE = LargeName.PREFIX + "probe";
+
+    /** By then all records that name a pack are set. */
+    private static final long RECORDED_SECONDS = 3600;
+
+    private final ArchiveStore store;
+    private final StateNeeds states;
+    private final StateNeeds.Cursor named;
+    private final FileNeeds files;
+    private final NextState next;
+    private final Deletions deletions;
+    private final Repacker repacker;
+    private final Report report;
+
+    /** Copies that stay only for the agent's next state. */
+    private long waiting;
+
+    /** As {@link FileNeeds#findNameless}; null until it is needed. */
+    private @Nullable Long nameless;
+
+    Sweep(
+            ArchiveStore store,
+            StateNeeds states,
+            FileNeeds files,
+            NextState next,
+            Deletions deletions,
+            Repacker repacker,
+            Report report)
+            throws IOException {
+        this.store = store;
+        this.states = states;
+        this.named = states.cursor();
+        this.files = files;
+        this.next = next;
+        this.deletions = deletions;
+        this.repacker = repacker;
+        this.report = report;
+    }
+
+    /** @param cutOff objects with a later time stay */
+    void run(Listing contents, Listing lists, long cutOff) throws FsException, IOException {
+        Listing.Names moved = lists.names();
+        contents.forEach(object -> {
+            boolean old = object.modifiedSeconds() <= cutOff;
+            LargeName name = LargeName.parse(object.name());
+            if (name != null) {
+                if (!old
+                        || named.needs(object.name())
+                        || isNeeded(new Copy(name.ino(), name.version(), object, null))) {
+                    report.kept(1);
+                } else {
+                    deletions.add(object, 1);
+                }
+            } else if (old && PACK.matcher(object.name()).matches()) {
+                pack(object, moved.contains(MovedObjects.PREFIX + object.name()));
+            } else if (old && object.name().equals(PROBE)) {
+                deletions.addUncounted(object);
+            }
+        });
+        deletions.flush();
+        repacker.finish();
+        if (waiting > 0) {
+            report.line("kept " + Counted.of(waiting, "object") + " that the running agent's next state of the catalog"
+                    + " may need: a later prune removes them, or one while no agent runs");
+        }
+    }
+
+    private boolean isNeeded(Copy copy) throws FsException, IOException {
+        LatestState base = next.base();
+        CatalogInode inode = base == null ? null : base.inode(copy.ino());
+        // In another history the number was a file's. Opening a FIFO would wait.
+        if (inode != null && !Modes.isRegular(inode.item().mode())) {
+            return false;
+        }
+        FileNeeds.Verdict verdict = files.decide(copy);
+        if (verdict == FileNeeds.Verdict.OBSOLETE && next.mayName(copy)) {
+            waiting++;
+            return true;
+        }
+        return verdict == FileNeeds.Verdict.NEEDED;
+    }
+
+    private void pack(ObjectStorage.Info pack, boolean hasMoved) throws FsException, IOException {
+        List<Place> index = index(pack);
+        if (index == null) {
+            return;
+        }
+        List<Place> needed = new ArrayList<>();
+        for (Place place : index) {
+            ObjectName name = place.name();
+            if (named.needs(Objects.requireNonNull(place.in()))
+                    || states.isLost(name)
+                    || isNeeded(new Copy(name.ino(), name.version(), pack, place))) {
+                needed.add(place);
+            }
+        }
+        report.kept(needed.size());
+        if (needed.isEmpty()) {
+            deletions.add(pack, index.size());
+        } else if (!pack.cold()) {
+            repacker.offer(new Repacker.Pack(pack, needed, index.size(), Repacker.bytes(index)), hasMoved);
+        }
+    }
+
+    /** Null if there is none; the pack is decided then. */
+    private @Nullable List<Place> index(ObjectStorage.Info pack) throws FsException, IOException {
+        try {
+            return PackIndex.read(store.storage(), pack);
+        } catch (ColdObjectException e) {
+            String why = removeWithoutIndex(pack);
+            if (!why.isEmpty()) {
+                report.line("kept " + report.where(pack.name()) + ": it is cold and has no warm index, and " + why);
+            }
+        } catch (DamagedObjectException e) {
+            if (named.needs(pack.name())) {
+                report.kept(1);
+            } else if (removeWithoutIndex(pack).isEmpty()) {
+                return null;
+            }
+            report.problem(e.getMessage() + "; it is left as it is");
+        } catch (IOException e) {
+            store.checkPresent();
+            report.kept(1);
+            report.problem("cannot read " + report.where(pack.name()) + ": " + Reason.of(e) + "; it is left as it is");
+        }
+        return null;
+    }
+
+    /**
+     * The latest state has all records that name an old pack, but for those of files without a name.
+     *
+     * @return why the pack stays although no state needs it; else empty
+     */
+    private String removeWithoutIndex(ObjectStorage.Info pack) throws FsException, IOException {
+        boolean needed = named.needs(pack.name());
+        String doubt = needed ? "" : doubt(pack);
+        if (needed || !doubt.isEmpty()) {
+            report.kept(1);
+        } else {
+            deletions.add(pack, 1);
+        }
+        return doubt;
+    }
+
+    private String doubt(ObjectStorage.Info pack) throws FsException, IOException {
+        LatestState base = next.base();
+        if (base == null || pack.modifiedSeconds() + RECORDED_SECONDS > base.readAfterSeconds()) {
+            return "the catalog has no state yet that is late enough to show that no file needs it";
+        }
+        if (states.hasLost()) {
+            return "contents whose place is lost may have moved into it";
+        }
+        if (nameless == null) {
+            nameless = files.findNameless(base);
+        }
+        return nameless == 0
+                ? ""
+                : "inode " + Long.toUnsignedString(nameless) + ", which is open and has no name, may need it";
+    }
+}

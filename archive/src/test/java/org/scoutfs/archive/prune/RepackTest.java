@@ -1,0 +1,191 @@
+package org.scoutfs.archive.prune;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.prune.PruneFixture.DAY;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.store.AgentStatuses;
+
+/** Packs shrink, no record changes, and no file loses its contents. */
+@SuppressWarnings("NullAway.Init")
+class RepackTest {
+    @TempDir
+    private Path dir;
+
+    private PruneFixture f;
+    private List<Long> inos;
+    private String pack;
+
+    /** A pack of twenty files, of which the first four live. */
+    private void make(Path directory, int version) throws Exception {
+        f = new PruneFixture(directory, version);
+        inos = f.archived(20, 1000);
+        pack = f.place(inos.getFirst()).object();
+        f.publish();
+        inos.subList(4, 20).forEach(f.volume::unlink);
+        f.publish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aPackThatIsMostlyDeadShrinksInOneRunAndAgain(int version) throws Exception {
+        make(dir, version);
+        // only the state needs this one
+        f.volume.unlink(inos.get(3));
+        assertThat(f.prune().summary(false))
+                .matches("removed 16 objects, \\d+ bytes; kept 4; moved 4 into fuller packs");
+        assertThat(f.names("packs/")).hasSize(1).doesNotContain(pack);
+        assertThat(f.place(inos.getFirst()).object()).isEqualTo(pack);
+        assertThat(f.store.version()).isEqualTo(4);
+        assertThat(f.output().contains("raised the store")).isEqualTo(version == 3);
+        assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 4");
+        f.assertNothingIsLost();
+
+        inos.subList(1, 3).forEach(f.volume::unlink);
+        f.publish();
+        assertThat(f.prune().moved()).isOne();
+        assertThat(f.names("moved/")).hasSize(2);
+        f.volume.unlink(inos.getFirst());
+        assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 1");
+        f.assertNothingIsLost();
+
+        f.publish();
+        assertThat(f.prune().objects()).isOne();
+        assertThat(f.names("")).noneMatch(name -> name.contains("packs/"));
+    }
+
+    @Test
+    void withoutACatalogTheRecordsOfFilesAreFollowed() throws Exception {
+        make(dir, 4);
+        f.storage.delete(f.names("catalog/"));
+        assertThat(f.prune().moved()).isEqualTo(4);
+        assertThat(f.prune().objects()).isZero();
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void manySmallPacksBecomeOneWhichDoesNotMoveWithTheNextOnes() throws Exception {
+        f = new PruneFixture(dir, 4);
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 1; i < Repacker.SMALL_PACKS; i++) {
+                f.archived(100);
+            }
+            assertThat(f.prune().moved()).isZero();
+            f.archived(100);
+            assertThat(f.prune().moved()).isEqualTo(Repacker.SMALL_PACKS);
+            assertThat(f.names("packs/")).hasSize(round);
+        }
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void anAgentOfAnEarlierReleasePreventsIt() throws Exception {
+        make(dir, 3);
+        f.store.statuses().save("old", "time 1\n");
+        assertThat(f.prune().moved()).isZero();
+        assertThat(f.store.version()).isEqualTo(3);
+        assertThat(f.output()).contains("the agent old is of an earlier release");
+        f.pass(DAY);
+        f.store.statuses().save("new", AgentStatuses.KNOWS + " 4\n");
+        assertThat(f.prune().moved()).isEqualTo(4);
+    }
+
+    @Test
+    void aPackWithADamagedCopyStays() throws Exception {
+        make(dir, 3);
+        f.flipByte(pack, 0);
+        assertThat(f.run(0, 0, false).problems()).isOne();
+        assertThat(f.names("packs/")).containsExactly(pack);
+        assertThat(f.store.version()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewPackThatReadsBackWrongIsNotUsed() throws Exception {
+        make(dir, 3);
+        f.storage.before = (method, name) -> {
+            if (method.equals("makeDurable")) {
+                f.flipByte(name, 0);
+            }
+        };
+        assertThat(f.run(0, 0, false).problems()).isOne();
+        assertThat(f.names("packs/")).containsExactly(pack);
+        assertThat(f.store.version()).isEqualTo(3);
+        f.assertNothingIsLost();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void contentsStayIfTheirListOfMovesIsLost(boolean onlyInState) throws Exception {
+        make(dir, 4);
+        f.prune();
+        if (onlyInState) {
+            inos.subList(0, 4).forEach(f.volume::unlink);
+        } else {
+            f.storage.delete(f.names("catalog/"));
+        }
+        f.storage.delete(f.names("moved/"));
+        assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 4");
+    }
+
+    @Test
+    void aPruneThatHasLostItsLockWritesNoListAndDeletesNothing() throws Exception {
+        make(dir, 4);
+        f.storage.before = (method, _) -> {
+            if (method.equals("makeDurable")) {
+                f.storage.locks.clear();
+            }
+        };
+        assertThatThrownBy(() -> f.run(0, 0, false)).hasMessageContaining("another prune may have taken over");
+        assertThat(f.names("moved/")).isEmpty();
+        assertThat(f.names("packs/")).contains(pack);
+    }
+
+    /** Unlike an exception, it is not handled. */
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    @Test
+    void aKillAtAnyStepLosesNothingAndTheNextPruneFinishes() throws Exception {
+        int steps = 0;
+        while (killAfter(steps)) {
+            steps++;
+        }
+        assertThat(steps).isGreaterThan(10);
+    }
+
+    /** @return whether prune had more steps that change the store */
+    private boolean killAfter(int steps) throws Exception {
+        make(dir.resolve("kill" + steps), 3);
+        int[] left = {steps};
+        f.storage.before = (method, _) -> {
+            if (Set.of("put", "create", "delete", "makeDurable").contains(method) && left[0]-- <= 0) {
+                throw new Killed();
+            }
+        };
+        try {
+            f.run(0, 0, false);
+            return false;
+        } catch (Killed e) {
+            f.storage.before = (_, _) -> {};
+        }
+        f.assertNothingIsLost();
+        f.pass(DAY);
+        f.prune();
+        f.assertNothingIsLost();
+        assertThat(f.names("packs/"))
+                .as("killed after %d steps", steps)
+                .hasSize(1)
+                .doesNotContain(pack);
+        assertThat(f.names("tables/")).hasSize(1);
+        assertThat(f.names("tmp/")).isEmpty();
+        return true;
+    }
+}

@@ -23,11 +23,13 @@ import picocli.CommandLine.Option;
         description = {
             "Delete archive copies that no file needs any more.",
             "These are copies of removed files and of versions that are neither present nor recorded, unless an"
-                    + " earlier state needs them that is kept. Agents may run meanwhile."
+                    + " earlier state needs them that is kept. Packs that are mostly dead are repacked. Agents may run"
+                    + " meanwhile."
         },
         footer = {
             "",
             "A backup or snapshot of the metadata device may need what is removed here.",
+            "Ends with 1 if something stays because it is damaged or cannot be read.",
             "",
             "Example:",
             "  scoutfs archive prune -p /mnt/volume --store /mnt/tape --min-age 30d --dry-run"
@@ -41,7 +43,7 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "1d",
-            description = "Keep objects that were written or brought back within this time; default ${DEFAULT-VALUE}.")
+            description = "Keep objects that were written within this time; default ${DEFAULT-VALUE}.")
     private long minAge;
 
     @Option(

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.catalog.LatestState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.storage.ObjectException;
@@ -137,18 +136,5 @@ final class FileNeeds {
         } catch (ObjectException e) {
             return true;
         }
-    }
-
-    /** An inode that exists without a name and was made before a state; 0 if there is none. */
-    long findNameless(LatestState latest) throws FsException, IOException {
-        long end = latest.nextIno();
-        for (long first = 0; Long.compareUnsigned(first, end) < 0; first += GROUP) {
-            for (long ino : volume.group(first)) {
-                if (!latest.exists(ino) && !volume.name(ino).startsWith("/")) {
-                    return ino;
-                }
-            }
-        }
-        return 0;
     }
 }

@@ -11,6 +11,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Modes;
 
 /**
  * What a state may name that is not published yet.
@@ -52,6 +53,16 @@ final class NextState {
     @Nullable
     LatestState base() {
         return latest != null && latest.state().number() >= firstState ? latest : null;
+    }
+
+    /**
+     * Whether an inode is known to be no regular file, so that a copy with its number is of an earlier history. Not
+     * from the first history: there an earlier release may have mixed several.
+     */
+    boolean isNoFile(long ino) throws FsException, IOException {
+        LatestState base = firstState > 0 ? base() : null;
+        CatalogInode inode = base == null ? null : base.inode(ino);
+        return inode != null && !Modes.isRegular(inode.item().mode());
     }
 
     /** @param copy is obsolete in the volume, and the latest state does not name it */

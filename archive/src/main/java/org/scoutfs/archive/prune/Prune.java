@@ -176,7 +176,10 @@ public final class Prune {
             Deletions deletions = new Deletions(store, report, guard, options.dryRun());
             FileNeeds files = new FileNeeds(volume, store, chains, report, now);
             Repacker repacker = new Repacker(store, deletions, report, now, options.dryRun(), alone);
-            new Sweep(store, needs, files, next, deletions, repacker, report).run(contents, lists, cutOff);
+            try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
+                new Sweep(store, needs, files, next, unindexed, deletions, repacker, report)
+                        .run(contents, lists, cutOff);
+            }
 
             Orphans orphans = new Orphans(store, deletions, memoryBytes);
             orphans.removeTemporaries(Math.min(cutOff, now - Leftovers.OTHERS_SECONDS));

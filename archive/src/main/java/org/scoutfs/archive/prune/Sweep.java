@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.catalog.LatestState;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -17,11 +17,9 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
-import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.fs.Modes;
 
 /** Decides each object with contents, in the order of their names. One thread. */
 final class Sweep {
@@ -29,14 +27,12 @@ final class Sweep {
             Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
     private static final String PROBE = LargeName.PREFIX + "probe";
 
-    /** By then all records that name a pack are set. */
-    private static final long RECORDED_SECONDS = 3600;
-
     private final ArchiveStore store;
     private final StateNeeds states;
     private final StateNeeds.Cursor named;
     private final FileNeeds files;
     private final NextState next;
+    private final UnindexedPacks unindexed;
     private final Deletions deletions;
     private final Repacker repacker;
     private final Report report;
@@ -44,14 +40,12 @@ final class Sweep {
     /** Copies that stay only for the agent's next state. */
     private long waiting;
 
-    /** As {@link FileNeeds#findNameless}; null until it is needed. */
-    private @Nullable Long nameless;
-
     Sweep(
             ArchiveStore store,
             StateNeeds states,
             FileNeeds files,
             NextState next,
+            UnindexedPacks unindexed,
             Deletions deletions,
             Repacker repacker,
             Report report)
@@ -61,6 +55,7 @@ final class Sweep {
         this.named = states.cursor();
         this.files = files;
         this.next = next;
+        this.unindexed = unindexed;
         this.deletions = deletions;
         this.repacker = repacker;
         this.report = report;
@@ -95,10 +90,8 @@ final class Sweep {
     }
 
     private boolean isNeeded(Copy copy) throws FsException, IOException {
-        LatestState base = next.base();
-        CatalogInode inode = base == null ? null : base.inode(copy.ino());
-        // In another history the number was a file's. Opening a FIFO would wait.
-        if (inode != null && !Modes.isRegular(inode.item().mode())) {
+        // opening a FIFO would wait
+        if (next.isNoFile(copy.ino())) {
             return false;
         }
         FileNeeds.Verdict verdict = files.decide(copy);
@@ -135,18 +128,8 @@ final class Sweep {
     private @Nullable List<Place> index(ObjectStorage.Info pack) throws FsException, IOException {
         try {
             return PackIndex.read(store.storage(), pack);
-        } catch (ColdObjectException e) {
-            String why = removeWithoutIndex(pack);
-            if (!why.isEmpty()) {
-                report.line("kept " + report.where(pack.name()) + ": it is cold and has no warm index, and " + why);
-            }
-        } catch (DamagedObjectException e) {
-            if (named.needs(pack.name())) {
-                report.kept(1);
-            } else if (removeWithoutIndex(pack).isEmpty()) {
-                return null;
-            }
-            report.problem(e.getMessage() + "; it is left as it is");
+        } catch (ColdObjectException | DamagedObjectException e) {
+            withoutIndex(pack, e);
         } catch (IOException e) {
             store.checkPresent();
             report.kept(1);
@@ -155,35 +138,19 @@ final class Sweep {
         return null;
     }
 
-    /**
-     * The latest state has all records that name an old pack, but for those of files without a name.
-     *
-     * @return why the pack stays although no state needs it; else empty
-     */
-    private String removeWithoutIndex(ObjectStorage.Info pack) throws FsException, IOException {
+    private void withoutIndex(ObjectStorage.Info pack, ObjectException failure) throws FsException, IOException {
         boolean needed = named.needs(pack.name());
-        String doubt = needed ? "" : doubt(pack);
-        if (needed || !doubt.isEmpty()) {
-            report.kept(1);
-        } else {
+        String why =
+                needed ? "" : states.hasLost() ? "contents whose place is lost may be in it" : unindexed.whyKeep(pack);
+        if (!needed && why.isEmpty()) {
             deletions.add(pack, 1);
+            return;
         }
-        return doubt;
-    }
-
-    private String doubt(ObjectStorage.Info pack) throws FsException, IOException {
-        LatestState base = next.base();
-        if (base == null || pack.modifiedSeconds() + RECORDED_SECONDS > base.readAfterSeconds()) {
-            return "the catalog has no state yet that is late enough to show that no file needs it";
+        report.kept(1);
+        if (failure instanceof DamagedObjectException) {
+            report.problem(failure.getMessage() + "; it is left as it is");
+        } else if (!needed) {
+            report.line("kept " + report.where(pack.name()) + ": it is cold and has no warm index, and " + why);
         }
-        if (states.hasLost()) {
-            return "contents whose place is lost may have moved into it";
-        }
-        if (nameless == null) {
-            nameless = files.findNameless(base);
-        }
-        return nameless == 0
-                ? ""
-                : "inode " + Long.toUnsignedString(nameless) + ", which is open and has no name, may need it";
     }
 }

@@ -114,7 +114,7 @@ final class PruneFixture {
         return records;
     }
 
-    private static CatalogRecord inode(
+    static CatalogRecord inode(
             long ino, DirentType type, Map<String, String> attributes, @Nullable List<CatalogInode.Run> runs) {
         InodeItem item = new InodeItem();
         item.setMode(type.modeBits() | 0600);

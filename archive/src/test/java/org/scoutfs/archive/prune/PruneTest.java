@@ -30,6 +30,7 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.DirentType;
 
 /** What nothing needs goes, and nothing else. */
 @SuppressWarnings("NullAway.Init")
@@ -362,11 +363,44 @@ class PruneTest {
         f.pass(DAY);
         f.publish();
         assertThat(f.prune().objects()).isZero();
-        assertThat(f.output()).contains("inode " + open + ", which is open and has no name");
+        assertThat(f.output()).contains("inode " + open + ", which has no name");
 
         f.volume.unlink(open);
         assertThat(f.prune().objects()).isOne();
         assertThat(f.names("packs/")).containsExactly(f.place(living).object());
+    }
+
+    /** Earlier releases mixed the histories of a volume that had gone back. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCatalogThatTakesAFileForADirectoryCostsItNoCopy(boolean cold) throws Exception {
+        make(3);
+        long ino = f.archived(100);
+        if (cold) {
+            f.storage.cold.addAll(f.names("packs/"));
+            f.storage.delete(f.names("tables/"));
+        }
+        f.pass(DAY);
+        List<CatalogRecord> mixed = f.read();
+        mixed.add(PruneFixture.inode(ino, DirentType.DIRECTORY, Map.of(), List.of()));
+        f.publish(mixed, null);
+        assertThat(f.prune().objects()).isZero();
+    }
+
+    @Test
+    void aFifoWithTheNumberOfAFileOfAnEarlierHistoryIsNotOpened() throws Exception {
+        make(4);
+        long ino = f.archived(100);
+        f.publish();
+        f.volume.root.moreRecords.clear();
+        new History(f.volume, f.store, f.agent.host).begin();
+        List<CatalogRecord> records = f.read();
+        records.add(PruneFixture.inode(ino, DirentType.FIFO, Map.of(), null));
+        f.publish(records, null);
+        f.volume.meanwhile = (_, _) -> {
+            throw new AssertionError("it is opened");
+        };
+        assertThat(f.prune().objects()).isOne();
     }
 
     @ParameterizedTest

@@ -208,6 +208,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         log.plain(summary(made.result));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
+            if (opened.size() < stores.names().size()) {
+                remark("when the missing stores are back, 'scoutfs archive adopt' gives them to the new volume");
+            }
         }
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
         return made.unstaged || made.result.empty() + made.result.damaged() > 0 ? EarlierFilesCommand.KEPT : 0;

@@ -1,6 +1,7 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.restore.WrittenStates;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.s3.S3Server;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.format.InodeItem;
 
 /** Volumes that are lost with both devices, and made anew from nothing but their store. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -89,6 +95,107 @@ class RestoreIT {
         }
     }
 
+    @Test
+    void livingVolumeKeepsItsStoreOrGetsItBack() throws Exception {
+        String store = dir.resolve("store").toString();
+        try (TestVolume volume = TestVolume.create(Files.createDirectories(dir.resolve("first")), PORT)) {
+            volume.mount("");
+            Path mount = volume.mountPoint();
+            List<String> target = List.of("-p", mount.toString(), "--store", store);
+            Files.writeString(mount.resolve("file"), "precious");
+            succeed("init", target);
+            succeed("run", target, "--once");
+            succeed("release", target, mount + "/file");
+
+            InProcess.Result refused = tryRestore(store, "second");
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.err()).contains("is mounted at " + mount, "--drill");
+            assertThat(Programs.succeed(10, List.of("find", dir + "/second/meta.img", "-printf", "%b")))
+                    .isEqualTo("0");
+
+            volume.unmount();
+            assertThat(tryRestore(store, "second").exitCode()).isZero();
+            volume.mount("");
+            try (ArchiveStore opened = ArchiveStore.open(Path.of(store), 1);
+                    ObjectStorage.Held _ = opened.tryLock()) {
+                assertThat(agent(mount, store).run(SECONDS, "adopt").exitCode()).isEqualTo(1);
+            }
+            succeed("adopt", target);
+            Files.writeString(mount.resolve("later"), "later");
+            succeed("run", target, "--once");
+            succeed("stage", target, mount + "/file");
+            assertThat(mount.resolve("file")).hasContent("precious");
+            assertThat(succeed("ls", List.of("--store", store), "/")).contains("  archived      later");
+            volume.unmount();
+        }
+    }
+
+    @Test
+    void storeThatCannotBeWrittenFillsANewOne() throws Exception {
+        Path old = dir.resolve("old");
+        WrittenStates states = new WrittenStates(old);
+        WrittenStates.Node file = states.create("/file", "precious");
+        file.archive(states.stores.getFirst());
+        file.item.setFlags(InodeItem.FLAG_RETENTION);
+        states.link("/link", file);
+        states.create("/thesis", "not archived");
+        Files.delete(TestStores.path(
+                states.stores.getFirst(), states.create("/lost", "lost").archive(states.stores.getFirst())));
+        states.publish();
+
+        List<String> contents = List.of("find", old.toString(), "-printf", "%p %C@\n");
+        String before = Programs.succeed(10, contents);
+        InProcess.Result drill = tryRestore(old.toString(), "drill", "--drill", "--stage");
+        assertThat(drill.exitCode()).as(drill.err()).isEqualTo(3);
+        assertThat(drill.out()).contains("empty '/thesis'", "the stores lack 1");
+        assertThat(Programs.succeed(10, contents)).isEqualTo(before);
+
+        // each write begins there, also one of root
+        Files.delete(old.resolve("tmp"));
+        Files.createFile(old.resolve("tmp"));
+        InProcess.Result restored = tryRestore(old.toString(), "second");
+        assertThat(restored.exitCode()).as(restored.err()).isEqualTo(3);
+        assertThat(restored.err()).contains("can only stage from " + old, "archive init");
+
+        try (TestVolume volume = TestVolume.existing(dir.resolve("second"))) {
+            volume.mount("");
+            Path mount = volume.mountPoint();
+            Files.delete(mount.resolve("lost"));
+            List<String> fresh = List.of("-p", mount.toString(), "--store", dir + "/new");
+            succeed("init", fresh);
+            succeed("run", fresh, "--store", old.toString(), "--once");
+            Path back = Files.createDirectory(mount.resolve("back"));
+            succeed("restore", List.of("--store", dir + "/new", "--path", "/", "--into", back.toString()));
+            assertThat(back.resolve("link")).hasContent("precious");
+            assertThatThrownBy(() -> Files.delete(back.resolve("file"))).hasMessageContaining("not permitted");
+
+            Files.delete(old.resolve("tmp"));
+            Files.createDirectory(old.resolve("tmp"));
+            succeed("adopt", List.of("-p", mount.toString(), "--store", old.toString()));
+            volume.unmount();
+            volume.check();
+        }
+        try (TestVolume volume = TestVolume.existing(dir.resolve("drill"))) {
+            volume.mount("");
+            assertThat(run(List.of("archive", "adopt", "-p", volume.mountPoint().toString(), "-s", old.toString()))
+                            .err())
+                    .contains("has not owned");
+            volume.unmount();
+        }
+    }
+
+    private String succeed(String command, List<String> target, String... more)
+            throws IOException, InterruptedException {
+        return scoutfs(Stream.of(List.of("archive", command), target, List.of(more))
+                .flatMap(List::stream)
+                .toArray(String[]::new));
+    }
+
+    private InProcess.Result tryRestore(String store, String name, String... more)
+            throws IOException, InterruptedException {
+        return run(restoreWords(store, dir.resolve(name), PORT + 1, more));
+    }
+
     private static InProcess.Result run(List<String> words, String... more) {
         return InProcess.run(Stream.concat(words.stream(), Stream.of(more)).toArray(String[]::new));
     }
@@ -144,6 +251,11 @@ class RestoreIT {
 
     private String restore(String store, Path directory, int port, String... more)
             throws IOException, InterruptedException {
+        return scoutfs(restoreWords(store, directory, port, more).toArray(String[]::new));
+    }
+
+    private static List<String> restoreWords(String store, Path directory, int port, String... more)
+            throws IOException, InterruptedException {
         Files.createDirectories(directory);
         Path meta = directory.resolve("meta.img");
         Path data = directory.resolve("data.img");
@@ -152,7 +264,7 @@ class RestoreIT {
                 new ArrayList<>(List.of("archive", "restore", "--store", store, "-Q", "0,127.0.0.1," + port));
         words.addAll(List.of(more));
         words.addAll(List.of(meta.toString(), data.toString()));
-        return scoutfs(words.toArray(String[]::new));
+        return words;
     }
 
     private void compare(Path directory, String store, String expected) throws Exception {

@@ -31,6 +31,7 @@ import org.scoutfs.catalog.CatalogRecord.Kind;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.Timespec;
 
 /**
@@ -152,6 +153,7 @@ public final class WrittenStates {
         seq++;
         for (ArchiveStore store : stores) {
             try (CatalogUpdate update = catalog(store).update(latest.get(store))) {
+                update.add(new CatalogRecord(0, Kind.VOLUME, 0, superBlock()));
                 for (Map.Entry<String, Node> name : names.entrySet()) {
                     add(update, name.getKey(), name.getValue());
                 }
@@ -160,6 +162,14 @@ public final class WrittenStates {
         }
         seconds += 60;
         return Objects.requireNonNull(latest.get(stores.getFirst()));
+    }
+
+    private static byte[] superBlock() {
+        SuperBlock block = new SuperBlock();
+        block.setFormatVersion(2);
+        byte[] bytes = new byte[SuperBlock.SIZE];
+        block.write(MemorySegment.ofArray(bytes), 0);
+        return bytes;
     }
 
     private void add(CatalogUpdate update, String path, Node node) throws IOException {

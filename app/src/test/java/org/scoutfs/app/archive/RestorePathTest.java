@@ -1,0 +1,205 @@
+package org.scoutfs.app.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.io.StringWriter;
+import java.lang.foreign.MemorySegment;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
+import org.scoutfs.app.bulk.EarlierFilesCommand;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.restore.ContentsChoice.Choice;
+import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.restore.WrittenStates;
+import org.scoutfs.archive.restore.WrittenStates.Node;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.catalog.CatalogInode.Run;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.Timespec;
+import org.scoutfs.host.HostClock;
+import picocli.CommandLine;
+
+/** {@code archive restore --path} from two stores. */
+class RestorePathTest {
+    private static final int PART = ArchiveStore.PART_BYTES;
+
+    @TempDir
+    private Path dir;
+
+    private Path into;
+    private WrittenStates states;
+    private ArchiveStore one;
+    private ArchiveStore two;
+
+    @BeforeEach
+    void makeStores() throws IOException {
+        into = Files.createDirectory(dir.resolve("into"));
+        states = new WrittenStates(dir.resolve("one"), dir.resolve("two"));
+        one = states.stores.getFirst();
+        two = states.stores.getLast();
+    }
+
+    private InProcess.Result restore(String path, String... more) {
+        List<String> words = new ArrayList<>(List.of("archive", "restore", "-s", one.location(), "-s", two.location()));
+        words.addAll(List.of("--path", path, "--into", into.toString()));
+        words.addAll(List.of(more));
+        return InProcess.run(words.toArray(String[]::new));
+    }
+
+    @Test
+    void namesEachFileThatGetsOtherContentsOrNone() throws FsException, IOException {
+        states.mkdir("/d");
+        states.create("/d/saved", "before").archive(one);
+        Node rotated = states.create("/log", "rotated");
+        rotated.archive(one);
+        states.publish();
+        states.create("/d/saved", "unsaved");
+        states.link("/d/log.1", rotated);
+        states.create("/log", "new");
+        states.create("/busy", "torn").interim(two);
+        Files.delete(TestStores.path(one, states.create("/missing", "gone").archive(one)));
+        Node retained = states.create("/retained", "for ever");
+        retained.archive(one);
+        retained.item.setFlags(InodeItem.FLAG_RETENTION);
+        states.publish();
+
+        InProcess.Result result = restore("/");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(into.toFile().list()).containsExactlyInAnyOrder("d", "busy", "retained");
+        assertThat(into.resolve("d/saved")).hasContent("before");
+        assertThat(into.resolve("busy")).hasContent("torn");
+        assertThat(result.out())
+                .contains("d/saved': the store has nothing of it", "busy': the store has only an interim copy")
+                .contains("retained': it was under retention");
+        assertThat(result.err())
+                .contains("log': it was not archived yet", "missing': object ")
+                .doesNotContain("daemon");
+
+        Files.delete(into.resolve("d/saved"));
+        assertThat(restore("/d/saved").exitCode()).isZero();
+        assertThat(into.resolve("saved")).hasContent("before");
+    }
+
+    private static void flip(ArchiveStore store, Place place, long at) throws IOException {
+        try (RandomAccessFile file =
+                new RandomAccessFile(TestStores.path(store, place).toFile(), "rw")) {
+            file.seek(at);
+            file.write(0);
+        }
+    }
+
+    @Test
+    void damagedPartComesFromAnotherStore() throws FsException, IOException {
+        byte[] contents = new byte[PART + 5000];
+        Arrays.fill(contents, (byte) 7);
+        Node file = states.create("/file", "").write(contents);
+        flip(one, file.archive(one), PART + 1);
+        flip(two, file.archive(two), 1);
+        states.publish();
+
+        assertThat(restore("/file").exitCode()).isZero();
+        assertThat(Arrays.mismatch(Files.readAllBytes(into.resolve("file")), contents))
+                .isEqualTo(-1);
+    }
+
+    @Test
+    void holesAreKeptByTheBlock() throws FsException, IOException {
+        byte[] contents = new byte[2 * PART + 100];
+        contents[5 * 4096] = 1;
+        contents[2 * PART + 99] = 2;
+        Node file = states.create("/sparse", "").write(contents);
+        file.runs = List.of(new Run(5, 2), new Run(2 * PART / 4096, 1));
+        file.archive(one);
+        CatalogState state = states.publish();
+
+        assertThat(restore("/sparse").exitCode()).isZero();
+        assertThat(Arrays.mismatch(Files.readAllBytes(into.resolve("sparse")), contents))
+                .isEqualTo(-1);
+        Choice chosen = RestorePlan.ofPath(states.stores, WrittenStates.catalog(one), state, List.of())
+                .file(file.ino);
+        try (StoredBytes bytes = new StoredBytes(Objects.requireNonNull(chosen), new HashSet<>())) {
+            assertThat(bytes.nextData(0)).isEqualTo(5 * 4096);
+            assertThat(bytes.read(5 * 4096, MemorySegment.ofArray(new byte[PART])))
+                    .isEqualTo(2 * 4096);
+            assertThat(bytes.nextData(7 * 4096)).isEqualTo(2 * PART);
+        }
+    }
+
+    @Test
+    void ordersAllColdObjectsBeforeItWaits() throws FsException, IOException {
+        states.mkdir("/d").item.setMtime(new Timespec(1000, 0));
+        Node linked = states.create("/d/a", "cold a");
+        Set<String> cold = new HashSet<>(Set.of(linked.archive(one).object()));
+        states.link("/d/link", linked);
+        cold.add(states.create("/b", "cold b").archive(one).object());
+        states.create("/warm", "warm").archive(one);
+        CatalogState state = states.publish();
+        Set<String> ordered = new HashSet<>();
+        AtomicInteger seconds = new AtomicInteger();
+        HostClock clock = proxy(HostClock.class, (_, _, _) -> {
+            assertThat(into.resolve("warm")).hasContent("warm");
+            assertThat(ordered).hasSize(2);
+            if (seconds.incrementAndGet() == 100) {
+                cold.clear();
+            }
+            return null;
+        });
+        ArchiveStore store = ArchiveStore.open(coldStorage(cold, ordered), 2);
+        RestorePlan plan = RestorePlan.ofPath(List.of(store), WrittenStates.catalog(store), state, List.of());
+        StringWriter said = new StringWriter();
+
+        int code = new CommandLine(new EarlierFilesCommand(new StateFiles(plan), new byte[0], 1, clock))
+                .setOut(new PrintWriter(said))
+                .setErr(new PrintWriter(said))
+                .execute(into.toString());
+
+        assertThat(code).as("%s", said).isZero();
+        assertThat(said.toString()).contains("waiting for 3 files in 2 objects");
+        assertThat(into.resolve("b")).hasContent("cold b");
+        assertThat(Files.isSameFile(into.resolve("d/a"), into.resolve("d/link")))
+                .isTrue();
+        assertThat(Files.getLastModifiedTime(into.resolve("d")).toMillis()).isEqualTo(1_000_000);
+    }
+
+    private ObjectStorage coldStorage(Set<String> cold, Set<String> ordered) {
+        return proxy(ObjectStorage.class, (_, method, arguments) -> {
+            if (method.getName().equals("orderRestore")) {
+                ordered.add((String) arguments[0]);
+            } else if (method.getName().equals("read") && cold.contains((String) arguments[0])) {
+                throw new ColdObjectException((String) arguments[0], 0, 0);
+            }
+            try {
+                return method.invoke(one.storage(), arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}

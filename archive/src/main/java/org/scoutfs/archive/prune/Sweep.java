@@ -85,7 +85,7 @@ final class Sweep {
         repacker.finish();
         if (waiting > 0) {
             report.line("kept " + Counted.of(waiting, "object") + " that the running agent's next state of the catalog"
-                    + " may need: a later prune removes them, or one while no agent runs");
+                    + " may need; prune again after that state, or while no agent runs");
         }
     }
 

@@ -259,8 +259,8 @@ class GoldenCommandsIT {
         assertThat(commands(Main.commandLine().getCommandSpec())
                         .filter(command -> command.findOption("--json") != null)
                         .map(command -> command.qualifiedName().substring("scoutfs ".length()))
-                        // 'archive log' wants a store with states, see LogCommandTest; 'check' and 'repair' a volume
-                        // that
+                        // 'archive log' and 'ls' want a store with states, see CatalogsTest; 'check' and 'repair' a
+                        // volume that
                         // is not mounted, see CheckCommandTest and RepairCommandTest; 'copy' and 'remove' change it,
                         // see
                         // BulkIT; 'scrub' is slow on purpose, see ScrubIT; how a volume is decides how 'status' ends,
@@ -269,6 +269,7 @@ class GoldenCommandsIT {
                         // RestoreIT.
                         .filter(command -> !List.of(
                                         "archive log",
+                                        "archive ls",
                                         "archive restore",
                                         "check",
                                         "copy",

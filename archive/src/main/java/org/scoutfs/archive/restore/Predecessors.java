@@ -32,9 +32,10 @@ final class Predecessors {
     private static final int MAX_STATES = 1000;
 
     /** Of one batch, in entries that are read: some seconds. */
-    private static final long MAX_WORK = 100_000_000;
+    private static final long MAX_WORK = 30_000_000;
 
     private static final int INODE_WORK = 50;
+    private static final int NAME_WORK = 4;
 
     private final Catalog catalog;
     private final CatalogState state;
@@ -159,10 +160,10 @@ final class Predecessors {
                     if (hasSameAccess(name.ino(), then, entry.ino())) {
                         directories.push(new Directory(name, entry.ino()));
                     }
-                } else if (hasContents(then, entry.ino())) {
+                } else if (isWorthReading(name, entry) && hasContents(then, entry.ino())) {
                     found.predecessor(name, then, directory.ino, entry.ino());
                 } else {
-                    insert(left, name);
+                    work += NAME_WORK * (long) insert(left, name);
                 }
             }
         }
@@ -182,6 +183,11 @@ final class Predecessors {
         InodeItem a = is.item();
         InodeItem b = was.item();
         return a.uid() == b.uid() && a.gid() == b.gid() && a.mode() == b.mode();
+    }
+
+    /** The file itself had contents before only if it has lost an interim copy: too rare to spend much on. */
+    private boolean isWorthReading(TreeName name, Entry earlierEntry) {
+        return earlierEntry.ino() != name.ino() || work < MAX_WORK / 10;
     }
 
     private boolean hasContents(CatalogLookup then, long ino) throws FsException, IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -72,6 +73,17 @@ public final class SharedDisk implements AutoCloseable {
      */
     public void losePower() {
         unstable.powerFailed((page, contents) -> put(page, 0, MemorySegment.ofArray(contents)));
+    }
+
+    /** @return sets the disk back to what readers see now; to be run after {@link #losePower} */
+    public Runnable snapshot() {
+        Map<Long, byte[]> copy = new HashMap<>();
+        pages.keySet().forEach(page -> copy.put(page, contents(page)));
+        return () -> {
+            unused.addAll(pages.values());
+            pages.clear();
+            copy.forEach((page, contents) -> put(page, 0, MemorySegment.ofArray(contents)));
+        };
     }
 
     /** The contents are gone; nobody uses the disk any more. */

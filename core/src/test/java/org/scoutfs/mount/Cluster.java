@@ -83,6 +83,7 @@ public final class Cluster implements AutoCloseable {
 
     private final List<Node> nodes = new ArrayList<>();
     private final int slots;
+    private final long fsid;
 
     /** @param slots quorum slots, at 10.0.0.1 and up */
     public Cluster(long seed, int slots) throws Exception {
@@ -99,6 +100,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     public Cluster(long seed, int slots, long formatVersion, long metaBytes, long dataBytes) throws Exception {
+        this(seed, slots, formatVersion, metaBytes, dataBytes, FSID);
+    }
+
+    /** For tests that tell volumes apart. */
+    public static Cluster withFsid(long seed, int slots, long fsid) throws Exception {
+        return new Cluster(seed, slots, 2, META_BYTES, DATA_BYTES, fsid);
+    }
+
+    private Cluster(long seed, int slots, long formatVersion, long metaBytes, long dataBytes, long fsid)
+            throws Exception {
+        this.fsid = fsid;
         QUIET.setLevel(Boolean.getBoolean("scoutfs.log") ? Level.ALL : Level.OFF);
         this.slots = slots;
         List<MkfsParameters.QuorumSlot> config = new ArrayList<>();
@@ -106,7 +118,7 @@ public final class Cluster implements AutoCloseable {
             config.add(new MkfsParameters.QuorumSlot(slot, InetAddr.ipv4(MEMBER_ADDRESS + slot, PORT)));
         }
         MkfsImage image = MkfsImage.of(new MkfsParameters(
-                metaBytes, dataBytes, FSID, new UUID(1, seed), Timespec.ZERO, formatVersion, List.copyOf(config), 0));
+                metaBytes, dataBytes, fsid, new UUID(1, seed), Timespec.ZERO, formatVersion, List.copyOf(config), 0));
         meta = new SharedDisk("meta", metaBytes, seed);
         data = new SharedDisk("data", dataBytes, seed);
         for (MkfsImage.Write write : image.writes()) {
@@ -466,6 +478,20 @@ public final class Cluster implements AutoCloseable {
         data.losePower();
     }
 
+    /**
+     * Takes snapshots of both disks in one moment.
+     *
+     * @return sets both back; to be run after {@link #losePower}
+     */
+    public Runnable snapshot() {
+        Runnable metaBack = meta.snapshot();
+        Runnable dataBack = data.snapshot();
+        return () -> {
+            metaBack.run();
+            dataBack.run();
+        };
+    }
+
     /** Runs a body in the simulation, at most a virtual minute. */
     public <T> T call(Callable<T> body) throws Exception {
         return simulation.call(TimeUnit.MINUTES.toNanos(1), body);
@@ -507,7 +533,7 @@ public final class Cluster implements AutoCloseable {
                 MetaDevice device = new MetaDevice(meta.open(), host, 1);
                 BlockCache cache = new BlockCache(
                         device,
-                        FSID,
+                        fsid,
                         device.device().sizeBytes() >>> 16,
                         CacheLimits.of(16L << 20),
                         new Counters(),

@@ -77,7 +77,8 @@ public final class BusyNames {
         long now = clock.nanoTime();
         Seen before = names.remove(name);
         long since = before == null ? now : before.sinceNanos;
-        long size = inode.item().size();
+        InodeItem item = inode.item();
+        long size = Settling.copiedBytes(item.size(), item.onlineBlocks() + item.offlineBlocks());
         boolean busy = before != null
                 && before.ino != ino
                 && (size <= PackWriter.FILE_BYTES || now - since >= settling.overdueNanos(size, true));

@@ -52,6 +52,11 @@ final class Settling {
         this.clock = clock;
     }
 
+    /** About what a copy of a file with so many blocks costs: holes cost nothing. */
+    static long copiedBytes(long size, long blocks) {
+        return blocks > size / VolumeFile.BLOCK ? size : blocks * VolumeFile.BLOCK;
+    }
+
     private long quietNanos(long size, boolean copied) {
         double seconds = options.settleSeconds() * (1 + size / (copied ? LATER_BYTES : FIRST_BYTES));
         return TimeUnit.SECONDS.toNanos(Math.min((long) seconds, Math.max(MAX_QUIET_SECONDS, options.settleSeconds())));
@@ -79,14 +84,15 @@ final class Settling {
                         : new Watch(before.sinceNanos, state.version(), now, before.copied);
         watches.put(ino, watch);
         boolean copied = recorded || watch.copied;
-        long untilOverdue = overdueNanos(state.size(), copied) - (now - watch.sinceNanos);
+        long bytes = copiedBytes(state.size(), state.online() + state.offline());
+        long untilOverdue = overdueNanos(bytes, copied) - (now - watch.sinceNanos);
         if (untilOverdue <= 0) {
             return Verdict.ANYWAY;
         }
         // The time of day only shortens the wait, for files that were changed before this agent saw them.
         long age = TimeUnit.SECONDS.toNanos(
                 clock.wallTime().seconds() - state.ctime().seconds() - 1);
-        long untilQuiet = quietNanos(state.size(), copied) - Math.max(age, now - watch.stableNanos);
+        long untilQuiet = quietNanos(bytes, copied) - Math.max(age, now - watch.stableNanos);
         return untilQuiet <= 0 ? Verdict.NOW : new Verdict(Math.min(untilQuiet, untilOverdue), false);
     }
 

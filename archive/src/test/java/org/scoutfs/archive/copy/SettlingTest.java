@@ -1,0 +1,27 @@
+package org.scoutfs.archive.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.format.Timespec;
+
+class SettlingTest {
+    private static final long TEBIBYTE = 1L << 40;
+
+    private static long waitSeconds(long size, long blocks) {
+        AdjustableClock clock = new AdjustableClock();
+        Timespec now = new Timespec(clock.seconds(), 0);
+        VolumeFile.State state = new VolumeFile.State(true, size, 1, blocks, 0, now, now);
+        Settling settling = new Settling(new CopyOptions(10, false, 1), clock);
+        return TimeUnit.NANOSECONDS.toSeconds(settling.decide(5, state, true).waitNanos());
+    }
+
+    @Test
+    void holesDoNotMakeAFileWaitLonger() {
+        assertThat(waitSeconds(TEBIBYTE, 1)).isEqualTo(10);
+        assertThat(waitSeconds(TEBIBYTE, TEBIBYTE / VolumeFile.BLOCK)).isEqualTo(3600);
+    }
+}

@@ -212,7 +212,7 @@ public final class CatalogKeeper implements AutoCloseable {
             records++;
             changed |= !Arrays.equals(rootEssence, essence(inode));
             rootEssence = essence(inode);
-        } else if (record.kind() != Kind.INODE && record.value().length > 0 && digests.isSame(record)) {
+        } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0) && digests.isSame(record)) {
             same++;
         } else {
             // a run without entries may have been dropped by a merge, and be needed again

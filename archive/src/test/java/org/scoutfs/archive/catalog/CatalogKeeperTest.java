@@ -66,6 +66,19 @@ class CatalogKeeperTest {
     }
 
     @Test
+    void aVolumeWithoutQuotaRulesGetsNoStateForACommitThatChangesNothing() throws FsException, IOException {
+        long[] seq = {0};
+        VolumeChanges changes = (_, visitor) -> {
+            visitor.record(new CatalogRecord(0, CatalogRecord.Kind.VOLUME, 1, new byte[0]));
+            return new CommittedCatalog.Progress(++seq[0], true);
+        };
+        try (CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
+            assertThat(keeper.update()).isNotNull();
+            assertThat(keeper.update()).isNull();
+        }
+    }
+
+    @Test
     void runsThatAreAsBeforeAreLeftOut() throws FsException, IOException {
         List<CatalogRecord> given = new ArrayList<>();
         long[] seq = {1};

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.catalog.CatalogInode;
@@ -32,7 +33,7 @@ public final class CatalogKeeper implements AutoCloseable {
     private final VolumeChanges changes;
     private final HostClock clock;
     private final RunDigests digests = new RunDigests();
-    private final Object publishing = new Object();
+    private final ReentrantLock publishing = new ReentrantLock();
     /** Changed only under {@link #publishing}. Null: the catalog has to be asked. */
     private volatile @Nullable CatalogState latest;
 
@@ -149,8 +150,11 @@ public final class CatalogKeeper implements AutoCloseable {
             digests.clear();
             changed = base == null;
             seq = base == null ? 0 : base.seq();
-            synchronized (publishing) {
+            publishing.lock();
+            try {
                 latest = base;
+            } finally {
+                publishing.unlock();
             }
         }
         open = catalog.update(base);
@@ -212,7 +216,8 @@ public final class CatalogKeeper implements AutoCloseable {
             records++;
             changed |= !Arrays.equals(rootEssence, essence(inode));
             rootEssence = essence(inode);
-        } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0) && digests.isSame(record)) {
+        } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0)
+                && digests.isSame(record)) {
             same++;
         } else {
             // a run without entries may have been dropped by a merge, and be needed again
@@ -228,9 +233,12 @@ public final class CatalogKeeper implements AutoCloseable {
         }
         CatalogState published;
         try {
-            synchronized (publishing) {
+            publishing.lock();
+            try {
                 published = update.publish(latest, seq, now);
                 latest = published;
+            } finally {
+                publishing.unlock();
             }
         } catch (DamagedObjectException e) {
             // the state before is lost: what has changed since is not enough
@@ -249,10 +257,13 @@ public final class CatalogKeeper implements AutoCloseable {
         CatalogState state = latest;
         CatalogMerger.Merged merged = state == null ? null : catalog.merger().merge(state);
         if (merged != null) {
-            synchronized (publishing) {
+            publishing.lock();
+            try {
                 if (latest != null) {
                     latest = catalog.merger().replace(latest, merged);
                 }
+            } finally {
+                publishing.unlock();
             }
         }
     }
@@ -260,8 +271,11 @@ public final class CatalogKeeper implements AutoCloseable {
     /** Forgets what was not published. Another update begins with the latest state in the store. */
     @Override
     public void close() throws IOException {
-        synchronized (publishing) {
+        publishing.lock();
+        try {
             latest = null;
+        } finally {
+            publishing.unlock();
         }
         if (open != null) {
             open.close();

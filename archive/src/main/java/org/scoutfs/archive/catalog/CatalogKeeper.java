@@ -37,6 +37,9 @@ public final class CatalogKeeper implements AutoCloseable {
     /** Changed only under {@link #publishing}. Null: the catalog has to be asked. */
     private volatile @Nullable CatalogState latest;
 
+    /** Finding that out again would cost an idle agent a request for each turn. */
+    private volatile @Nullable CatalogState needsNoMerge;
+
     private volatile Costs costs = new Costs(0, 0, 0, 0, 0);
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
@@ -255,8 +258,13 @@ public final class CatalogKeeper implements AutoCloseable {
     /** Merges segments of the latest state if it has gathered many. */
     public void merge() throws FsException, IOException {
         CatalogState state = latest;
-        CatalogMerger.Merged merged = state == null ? null : catalog.merger().merge(state);
-        if (merged != null) {
+        if (state == null || state.equals(needsNoMerge)) {
+            return;
+        }
+        CatalogMerger.Merged merged = catalog.merger().merge(state);
+        if (merged == null) {
+            needsNoMerge = state;
+        } else {
             publishing.lock();
             try {
                 if (latest != null) {

@@ -79,6 +79,17 @@ class CatalogKeeperTest {
     }
 
     @Test
+    void aStateIsReadOnlyOnceToDecideOnAMerge() throws FsException, IOException {
+        try (CatalogKeeper keeper = new CatalogKeeper(catalog, new ModelVolume(new Random(1)), clock)) {
+            assertThat(keeper.update()).isNotNull();
+            keeper.merge();
+            long calls = storage.calls;
+            keeper.merge();
+            assertThat(storage.calls).isEqualTo(calls);
+        }
+    }
+
+    @Test
     void runsThatAreAsBeforeAreLeftOut() throws FsException, IOException {
         List<CatalogRecord> given = new ArrayList<>();
         long[] seq = {1};

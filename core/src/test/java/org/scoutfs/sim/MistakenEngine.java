@@ -78,6 +78,17 @@ public final class MistakenEngine extends ClassLoader {
     }
 
     private void edit(CodeBuilder code, InvokeInstruction call) {
+        if (mistake.edit() == Mistake.Edit.REPLACED) {
+            boolean isStatic = call.opcode() == java.lang.classfile.Opcode.INVOKESTATIC;
+            code.invokestatic(
+                    ClassDesc.ofInternalName("org/scoutfs/" + mistake.by()),
+                    mistake.call(),
+                    isStatic
+                            ? call.typeSymbol()
+                            : call.typeSymbol()
+                                    .insertParameterTypes(0, call.owner().asSymbol()));
+            return;
+        }
         List<TypeKind> arguments = new ArrayList<>();
         if (call.opcode() != java.lang.classfile.Opcode.INVOKESTATIC) {
             arguments.add(TypeKind.REFERENCE);

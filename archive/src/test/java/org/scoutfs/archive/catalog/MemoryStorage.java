@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Objects in memory. It can stop to work after some calls, as for a process that is killed then. */
-final class MemoryStorage implements ObjectStorage {
+public final class MemoryStorage implements ObjectStorage {
     final TreeMap<String, byte[]> objects;
     private final TreeMap<String, Long> modified;
     private final LongSupplier seconds;
     private long callsLeft = Long.MAX_VALUE;
     long calls;
 
-    MemoryStorage(LongSupplier seconds) {
+    public MemoryStorage(LongSupplier seconds) {
         this.objects = new TreeMap<>();
         this.modified = new TreeMap<>();
         this.seconds = seconds;

@@ -1,10 +1,12 @@
-package org.scoutfs.archive;
+package org.scoutfs.archive.sim;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
@@ -15,23 +17,35 @@ final class KnownTree {
 
     /** What was in a file from one change of its contents to the next. */
     static final class Contents {
-        /** Later ones have higher numbers. */
-        final int number;
-
-        final byte[] bytes;
+        final SparseBytes bytes;
         final @Nullable Contents before;
+
         /** Null as long as the volume has not said so. */
         @Nullable
         Timespec mtime;
 
-        Contents(int number, byte[] bytes, @Nullable Contents before) {
-            this.number = number;
+        Contents(SparseBytes bytes, @Nullable Contents before) {
             this.bytes = bytes;
             this.before = before;
         }
 
-        boolean isOf(Timespec time) {
-            return mtime == null || mtime.equals(time);
+        Contents at(Timespec time) {
+            mtime = time;
+            return this;
+        }
+
+        /** These, and all that the file had before. */
+        Stream<Contents> andEarlier() {
+            return Stream.iterate(this, Objects::nonNull, one -> one.before);
+        }
+
+        boolean isAtLeast(Contents other) {
+            return andEarlier().anyMatch(other::equals);
+        }
+
+        @Override
+        public String toString() {
+            return "(" + bytes + ", " + mtime + ")";
         }
     }
 
@@ -89,6 +103,19 @@ final class KnownTree {
             return new Node(id, mode, next, target, contents, ino, mtime);
         }
 
+        /** With what only the volume knows. */
+        Node seenAs(long seenIno, Timespec seenMtime) {
+            Contents known = contents == null || contents.mtime != null
+                    ? contents
+                    : new Contents(contents.bytes, contents).at(seenMtime);
+            return new Node(id, mode, xattrs, target, known, seenIno, seenMtime);
+        }
+
+        @Override
+        public String toString() {
+            return "inode " + ino;
+        }
+
         /** A directory whose names change. */
         Node touched() {
             return new Node(id, mode, xattrs, target, contents, ino, null);
@@ -108,6 +135,8 @@ final class KnownTree {
 
     final Map<Integer, Node> nodes;
     final Map<Integer, SortedMap<String, Integer>> names;
+
+    private final SortedMap<String, Node> paths = new TreeMap<>();
 
     private KnownTree(Map<Integer, Node> nodes, Map<Integer, SortedMap<String, Integer>> names) {
         this.nodes = nodes;
@@ -160,6 +189,19 @@ final class KnownTree {
         return (int) allNames().stream().filter(name -> name.id == id).count();
     }
 
+    int subdirectories(int dir) {
+        return (int) namesIn(dir).values().stream()
+                .filter(id -> node(id).isDirectory())
+                .count();
+    }
+
+    /** The regular files that are not empty. */
+    List<Node> files() {
+        return nodes.values().stream()
+                .filter(node -> node.isRegular() && node.contents.bytes.size > 0)
+                .toList();
+    }
+
     List<Name> allNames() {
         return names.entrySet().stream()
                 .flatMap(dir -> dir.getValue().entrySet().stream()
@@ -173,14 +215,16 @@ final class KnownTree {
                 || namesIn(other).values().stream().anyMatch(id -> node(id).isDirectory() && isWithin(dir, id));
     }
 
+    /** The tree does not change after this call. */
     SortedMap<String, Node> paths() {
-        SortedMap<String, Node> paths = new TreeMap<>();
-        add("/", ROOT, paths);
+        if (paths.isEmpty()) {
+            add("/", ROOT);
+        }
         return paths;
     }
 
-    private void add(String path, int id, SortedMap<String, Node> paths) {
+    private void add(String path, int id) {
         paths.put(path, node(id));
-        namesIn(id).forEach((name, child) -> add((path.equals("/") ? path : path + "/") + name, child, paths));
+        namesIn(id).forEach((name, child) -> add((path.equals("/") ? path : path + "/") + name, child));
     }
 }

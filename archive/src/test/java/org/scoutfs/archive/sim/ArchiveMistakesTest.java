@@ -1,0 +1,108 @@
+package org.scoutfs.archive.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.scoutfs.sim.Mistake;
+import org.scoutfs.sim.Mistake.Edit;
+import org.scoutfs.sim.MistakenEngine;
+import org.scoutfs.sim.Scenario;
+
+/** Faults that the archive once had are planted in it again, and each is found by one of the seeds 1 to 100. */
+@Tag("system")
+@ExtendWith(QuietEngine.class)
+class ArchiveMistakesTest {
+    private static final int SEEDS = 100;
+
+    @TempDir
+    private Path dir;
+
+    /** Each with the first seed that finds it. If the simulation has changed since, the others are tried. */
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                leftOut(1, "a store through a mapping loses the offline blocks", "record/OfflineContents.of", "parse"),
+                leftOut(1, "a volume that went back to snapshots is not noticed", "record/History.begin", "whyBroken"),
+                replaced(
+                        1,
+                        "a restore guesses by number, version and size",
+                        "restore/ContentsChoice.copies",
+                        "of",
+                        "sim/GuessedRecords"),
+                leftOut(
+                        1,
+                        "a file that changes before its record is set gets nothing",
+                        "copy/FileArchiver.record",
+                        "setRecord"),
+                leftOut(1, "a file that is saved by rename gets nothing", "agent/CatalogWork.update", "saveBusyNames"),
+                leftOut(
+                        1,
+                        "a restore does not name the files that it leaves empty",
+                        "restore/VolumeFromStore.fill",
+                        "list"),
+                leftOut(1, "verify does not read the catalog", "verify/Verifier.verifyAll", "verifyCatalog"),
+                leftOut(1, "release does not read the copy back", "release/Releaser.check", "requireSound"),
+                leftOut(
+                        1,
+                        "other users can read a store in a directory",
+                        "agent/StoreReport.keepPrivate",
+                        "makePrivate"),
+                leftOut(
+                        1,
+                        "a dry run of prune counts the states that it would remove",
+                        "catalog/CatalogPruner.removeStates",
+                        "addAll"),
+                replaced(
+                        1,
+                        "prune keeps what removed files in segments name",
+                        "catalog/StateInodes.readAll",
+                        "existing",
+                        "catalog/WithRemovedInodes"),
+                leftOut(1, "prune keeps a pack that it has written anew", "prune/Repacker.finish", "add"));
+    }
+
+    private static Arguments leftOut(long seed, String name, String where, String call) {
+        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.LEFT_OUT), seed);
+    }
+
+    private static Arguments replaced(long seed, String name, String where, String call, String by) {
+        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by), seed);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakes")
+    void isFound(Mistake mistake, long recorded) throws Exception {
+
+        MistakenEngine engine = new MistakenEngine(mistake, "org.scoutfs.archive.");
+        engine.loadClass("org.scoutfs.archive."
+                + mistake.where().replaceAll("^archive/|\\..*", "").replace('/', '.'));
+        assertThat(engine.isPlanted())
+                .as("%s still calls %s", mistake.where(), mistake.call())
+                .isTrue();
+        Method run = engine.loadClass(ArchiveSimulation.class.getName())
+                .getDeclaredMethod("run", long.class, Path.class, Consumer.class);
+        run.setAccessible(true);
+        for (long seed : LongStream.concat(LongStream.of(recorded), LongStream.rangeClosed(1, SEEDS))
+                .distinct()
+                .toArray()) {
+            try {
+                run.invoke(null, seed, dir, Scenario.SILENT);
+            } catch (InvocationTargetException e) {
+                assertThat(e.getCause()).isInstanceOf(AssertionError.class);
+                System.out.printf("%s: %.300s%n", mistake, e.getCause().getMessage());
+                return;
+            }
+        }
+        throw new AssertionError(mistake + ": nothing found");
+    }
+}

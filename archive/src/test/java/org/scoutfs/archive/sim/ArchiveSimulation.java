@@ -1,0 +1,86 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Runs one seed. */
+final class ArchiveSimulation {
+    private ArchiveSimulation() {}
+
+    /**
+     * What a seed has done.
+     *
+     * @param trace a hash of all events and requests, with their times
+     */
+    record Result(Map<Event, Integer> events, long trace, long virtualSeconds) {}
+
+    /**
+     * @param folder for stores in directories
+     * @throws AssertionError with a finding
+     */
+    static Result run(long seed, Path folder, Consumer<String> log) {
+        World world = new World(seed, log);
+        try {
+            live(world, folder);
+            world.throwFinding();
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+        }
+        return new Result(world.events, world.trace(), TimeUnit.NANOSECONDS.toSeconds(world.nanos.getAsLong()));
+    }
+
+    private static void live(World world, Path folder) throws Exception {
+        RandomUser user = new RandomUser(world);
+        int losses = world.has(Feature.RESTORES) ? world.random.nextInt(3) : 0;
+        Restore restore = null;
+        for (int lost = 0; lost <= losses; lost++) {
+            try (VolumeLife life = new VolumeLife(world, user, world.has(Feature.TWO_HOSTS) ? 2 : 1)) {
+                if (restore == null) {
+                    world.stores = stores(world, life.fsid, folder);
+                    life.mount();
+                } else {
+                    restore.into(life);
+                }
+                // a restored volume may be lost before its agent has done anything
+                if (restore == null || lost == losses || !world.oneIn(4)) {
+                    new Turmoil(world, life).run();
+                }
+                if (lost == losses) {
+                    new Calm(world, life).run();
+                    return;
+                }
+                life.losePower();
+            }
+            for (SimulatedStore store : world.stores) {
+                StoredTree.checkAll(world, store);
+            }
+            world.throwFinding();
+            if (world.oneIn(3)) {
+                // the other one is lost, too
+                world.stores = List.of(world.any(world.stores));
+            }
+            restore = Restore.choose(world);
+            if (restore == null) {
+                return;
+            }
+        }
+    }
+
+    private static List<SimulatedStore> stores(World world, long fsid, Path folder) throws IOException {
+        List<SimulatedStore> stores = new ArrayList<>();
+        Path directory = world.has(Feature.DIRECTORY)
+                ? Files.createTempDirectory(folder, "seed").resolve("store")
+                : null;
+        stores.add(new SimulatedStore(world, 1, fsid, directory));
+        if (world.has(Feature.TWO_STORES)) {
+            stores.add(new SimulatedStore(world, 2, fsid, null));
+        }
+        return stores;
+    }
+}

@@ -1,0 +1,212 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.scoutfs.archive.agent.Agent;
+import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.sim.KnownTree.Contents;
+import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.stage.BulkStage;
+import org.scoutfs.archive.stage.Sources;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+
+/** The commands of an administrator, each as a process that runs beside all else and checks its own result. */
+final class Commands {
+    private final World world;
+    private final VolumeLife life;
+
+    /** What a command does with a volume and its stores. */
+    @FunctionalInterface
+    private interface Command {
+        void run(ProcessLife process, Volume volume, List<ArchiveStore> stores) throws Exception;
+    }
+
+    Commands(World world, VolumeLife life) {
+        this.world = world;
+        this.life = life;
+    }
+
+    /** A command fails only if a request to a store has. */
+    private ProcessLife start(String name, ProcessLife.Role role, List<SimulatedStore> stores, Command command) {
+        ProcessLife process = world.any(life.machines).process(role);
+        return process.start(name, () -> {
+            try {
+                command.run(process, process.volume(), process.open(stores));
+            } catch (IOException | FsException e) {
+                boolean releasedMeanwhile = e instanceof FsException fs && fs.errno() == Errno.EAGAIN;
+                boolean damage = e instanceof DamagedObjectException && world.has(Feature.DAMAGE);
+                boolean otherHistory = name.equals("prune")
+                        && e.getMessage().contains("is not pruned, since the volume went back")
+                        && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));
+                if (!process.isKilled() && !process.hasMetFault && !releasedMeanwhile && !damage && !otherHistory) {
+                    world.found(new AssertionError(name + " fails without a fault", e));
+                }
+                throw e;
+            }
+        });
+    }
+
+    private boolean mayFindDamage(ProcessLife process) {
+        return process.hasMetFault
+                || world.events.containsKey(Event.COPY_DAMAGED)
+                || world.events.containsKey(Event.CATALOG_DAMAGED);
+    }
+
+    ProcessLife stage() {
+        return start("stage", ProcessLife.Role.STAGE, world.stores, (process, volume, stores) -> {
+            try (BulkStage all =
+                    new BulkStage(volume, new Sources(volume, stores, false), process.host(), process.log)) {
+                all.addAll();
+                long failed = all.finish();
+                world.require(
+                        failed == 0 || mayFindDamage(process) || process.said().contains("something else releases it"),
+                        "stage fails: %s",
+                        process.said());
+                world.count(Event.STAGE_COMMAND);
+            }
+        });
+    }
+
+    ProcessLife release(boolean dryRun) {
+        return start(
+                "release",
+                dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.RELEASE,
+                world.stores,
+                (process, volume, stores) -> {
+                    Releaser releaser = new Releaser(
+                            volume, stores, _ -> false, process.host().clock(), process.log, () -> false, dryRun);
+                    releaser.loadUses();
+                    if (dryRun || world.oneIn(2)) {
+                        releaser.releaseInOrder(0, Long.MAX_VALUE);
+                    } else {
+                        for (Node file : world.history.at(world.history.done()).files()) {
+                            releaser.releaseNamed(file.ino);
+                        }
+                    }
+                    if (process.log.get(AgentCount.RELEASES_REFUSED) > 0) {
+                        world.require(mayFindDamage(process), "release refuses: %s", process.said());
+                        world.count(Event.RELEASE_REFUSED);
+                    }
+                    world.count(dryRun ? Event.DRY_RUN : Event.RELEASE_COMMAND);
+                });
+    }
+
+    /** @param damaged gets how many copies and states are */
+    ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
+        return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, volume, stores) -> {
+            Verifier verifier = new Verifier(
+                    volume,
+                    stores.get(world.stores.indexOf(store)),
+                    new Sources(volume, stores, false),
+                    process.host().clock(),
+                    process.log,
+                    repair);
+            verifier.verifyAll();
+            verifier.finish();
+            if (verifier.damaged() > 0) {
+                // a restored file may be in only one of the stores
+                world.require(
+                        mayFindDamage(process) || world.restored && stores.size() > 1,
+                        "verify finds damage: %s",
+                        process.said());
+                world.count(Event.DAMAGE_FOUND);
+            }
+            if (process.said().contains("; made anew")) {
+                world.count(Event.COPY_REPAIRED);
+            }
+            damaged.accept(verifier.damaged());
+        });
+    }
+
+    ProcessLife prune(SimulatedStore store, PruneOptions options, Consumer<Prune.Result> result) {
+        ProcessLife.Role role = options.dryRun() ? ProcessLife.Role.QUERY : ProcessLife.Role.PRUNE;
+        return start("prune", role, List.of(store), (process, volume, stores) -> {
+            world.note(store + " " + options);
+            Prune.Result done = new Prune(volume, stores.getFirst(), process.host(), process.log, options).run();
+            if (!options.dryRun() && done.objects() > 0) {
+                world.count(Event.PRUNE_REMOVED);
+            }
+            if (!store.list(MovedObjects.PREFIX).isEmpty()) {
+                world.count(Event.PACK_REWRITTEN);
+            }
+            StoredTree.checkAll(world, store);
+            result.accept(done);
+        });
+    }
+
+    /** {@code run --once}, or {@code run --dry-run}. */
+    ProcessLife runOnce(boolean dryRun) {
+        AgentOptions options = life.agents.options(false, !dryRun, dryRun);
+        return start(
+                "once",
+                dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.AGENT,
+                world.stores,
+                (process, volume, stores) -> {
+                    int durable = world.history.uncertain().first();
+                    Agent agent = new Agent(stores, options, process.host(), process.log, _ -> volume);
+                    process.onKill(agent::stop);
+                    try {
+                        if (agent.run() && !dryRun) {
+                            for (SimulatedStore store : world.stores) {
+                                requireArchived(process, store, durable, "run --once has succeeded");
+                            }
+                        }
+                        world.count(dryRun ? Event.DRY_RUN : Event.AGENT_RUN_ONCE);
+                    } catch (IOException e) {
+                        if (!e.getMessage().startsWith("another agent archives")) {
+                            throw e;
+                        }
+                    }
+                });
+    }
+
+    /** @param empty gets whether status says that everything is archived */
+    ProcessLife status(SimulatedStore store, Consumer<Boolean> empty) {
+        return start("status", ProcessLife.Role.QUERY, List.of(store), (process, volume, stores) -> {
+            int durable = world.history.uncertain().first();
+            ArchiveProgress _ =
+                    ArchiveProgress.of(stores.getFirst(), process.host().clock());
+            ArchiveBacklog backlog = ArchiveBacklog.of(volume, stores.getFirst());
+            boolean nothing = backlog.files() == 0 && !backlog.more();
+            world.count(nothing ? Event.BACKLOG_EMPTY : Event.BACKLOG_NOT_EMPTY);
+            if (nothing) {
+                requireArchived(process, store, durable, "status says that everything is archived");
+            }
+            empty.accept(nothing);
+        });
+    }
+
+    /** Of all contents that were durable at a moment and have not changed. Later states have to have them. */
+    private void requireArchived(ProcessLife process, SimulatedStore store, int moment, String claim)
+            throws FsException {
+        TreeHistory history = world.history;
+        List<Contents> archived = new ArrayList<>();
+        for (Node file : history.at(moment).files()) {
+            boolean covered = life.isArchived(process.machine, file, store);
+            Node now = history.now().nodes.get(file.id);
+            if (now != null && now.contents == file.contents) {
+                world.require(covered || process.isKilled(), "%s, but %s lacks %s", claim, store, file);
+                archived.add(file.contents);
+            }
+        }
+        for (Machine machine : life.machines) {
+            machine.node.vfs().syncfs();
+        }
+        process.requireAlive();
+        archived.forEach(contents -> store.promisedContents.putIfAbsent(contents, history.last()));
+    }
+}

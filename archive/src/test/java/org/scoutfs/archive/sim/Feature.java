@@ -1,0 +1,46 @@
+package org.scoutfs.archive.sim;
+
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * What a seed may have, each with its share of all seeds. A seed with few of them is short, and its finding is plain.
+ */
+enum Feature {
+    TWO_HOSTS(35),
+    TWO_STORES(40),
+    /** The first store is a real directory of version 1 or 3. */
+    DIRECTORY(8),
+    /** Files beyond what a pack takes, and huge sparse ones. */
+    LARGE_FILES(20),
+    /** Files with several parts of 4 MiB. */
+    MANY_PARTS(3),
+    /** One file grows all the time, and one is saved by rename. */
+    BUSY_FILES(15),
+    COLD(25),
+    VERSIONED(15),
+    STORE_FAULTS(40),
+    DAMAGE(30),
+    KILLS(50),
+    POWER_FAILURES(30),
+    SNAPSHOTS(25),
+    CLOCK_JUMPS(25),
+    PRUNE(50),
+    RESTORES(35),
+    /** Ends with hours in which nothing changes. */
+    IDLE_HOURS(5);
+
+    private final int percent;
+
+    Feature(int percent) {
+        this.percent = percent;
+    }
+
+    static Set<Feature> draw(Random random) {
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeIf(feature -> random.nextInt(100) >= feature.percent);
+
+        return features;
+    }
+}

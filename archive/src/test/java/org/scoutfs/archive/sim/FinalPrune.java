@@ -1,0 +1,116 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.sim.KnownTree.Name;
+import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+
+/** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
+final class FinalPrune {
+    /** What a small object has beside its contents, with its share of a pack's index. */
+    private static final long OBJECT_BYTES = 256;
+
+    private FinalPrune() {}
+
+    static void run(World world, VolumeLife life) throws Exception {
+        // States from a clock that was a little ahead hold those after them back until that time has come.
+        life.skipDays(1);
+        removeFiles(world, life);
+        life.skipDays(3);
+        for (SimulatedStore store : world.stores) {
+            Prune.Result[] results = new Prune.Result[2];
+            SortedMap<String, Long> before = contents(store);
+            int states = store.catalog().states().size();
+            long minAge = TimeUnit.DAYS.toSeconds(1);
+            life.await(
+                    life.commands.prune(store, new PruneOptions(minAge, minAge, true), result -> results[0] = result));
+            life.await(
+                    life.commands.prune(store, new PruneOptions(minAge, minAge, false), result -> results[1] = result));
+            world.require(
+                    results[0].equals(results[1]),
+                    "the dry run has announced %s, prune has done %s",
+                    results[0],
+                    results[1]);
+            world.require(
+                    states - store.catalog().states().size() == results[1].states(),
+                    "%s of %d states leaves %s",
+                    results[1],
+                    states,
+                    store.catalog().states());
+            world.require(bytes(contents(store)) <= bytes(before), "prune has made %s larger", store);
+            world.count(Event.DRY_RUN_COMPARED);
+            requireSmall(world, life, store);
+        }
+    }
+
+    /** So that packs are mostly dead, and removed files are still in segments of the latest state. */
+    private static void removeFiles(World world, VolumeLife life) throws Exception {
+        Machine machine = life.machines.getFirst();
+        for (Name name : world.history.now().allNames()) {
+            if (world.history.now().node(name.id()).isRegular() && world.oneIn(2)) {
+                life.cluster.run(() -> life.user.remove(machine.node.vfs(), name));
+            }
+        }
+        life.cluster.run(() -> life.user.addFile(machine.node.vfs()));
+        life.cluster.run(life.programs::sync);
+        ProcessLife once = life.commands.runOnce(false);
+        life.await(once);
+    }
+
+    private static void requireSmall(World world, VolumeLife life, SimulatedStore store) throws Exception {
+        world.require(
+                store.catalog().states().size() == 1,
+                "%s keeps the states %s",
+                store,
+                store.catalog().states());
+        Set<ArchiveRecord> needed = new HashSet<>();
+        SeenTree latest = SeenTree.of(store.catalog().lookup(store.catalog().latest()));
+        for (SeenTree.Inode inode : latest.paths.values()) {
+            needed.add(ArchiveRecord.of(inode.ino(), inode.stored(), store.direct()));
+            needed.add(ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()));
+        }
+        needed.remove(null);
+        Map<String, Long> living = new HashMap<>();
+        for (ArchiveRecord record : needed) {
+            Place.Part part = store.part(record);
+            living.merge(
+                    part == null ? record.place().object() : part.object(),
+                    store.objectBytes(record) + OBJECT_BYTES,
+                    Long::sum);
+        }
+        contents(store).forEach((name, bytes) -> {
+            // Neither a cold pack nor one with damage can be written anew.
+            boolean mayStay = !name.startsWith(PackWriter.PREFIX)
+                    || store.hasColdClass(name)
+                    || world.has(Feature.DAMAGE)
+                    || store.versioned;
+            world.require(
+                    living.containsKey(name) && (mayStay || bytes <= 2 * living.get(name) + 16 * OBJECT_BYTES),
+                    "after prune %s has %s with %d bytes, of which %s are needed",
+                    store,
+                    name,
+                    bytes,
+                    living.get(name));
+        });
+    }
+
+    private static SortedMap<String, Long> contents(SimulatedStore store) throws IOException {
+        SortedMap<String, Long> all = store.list("");
+        all.keySet().removeIf(name -> !SimulatedStore.isContents(name) || name.startsWith(LargeName.PREFIX + "store-"));
+        return all;
+    }
+
+    private static long bytes(Map<String, Long> objects) {
+        return objects.values().stream().mapToLong(Long::longValue).sum();
+    }
+}

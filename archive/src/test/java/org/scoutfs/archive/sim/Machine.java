@@ -1,0 +1,47 @@
+package org.scoutfs.archive.sim;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.scoutfs.archive.volume.EmbeddedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.mount.Cluster;
+
+/** A host of the simulated cluster with its processes. */
+final class Machine {
+    final Cluster.Node node;
+    final List<ProcessLife> processes = new ArrayList<>();
+
+    /** By how much its time of day is wrong. */
+    long wrongSeconds;
+
+    private final World world;
+    private final Cluster cluster;
+
+    Machine(World world, Cluster cluster, Cluster.Node node) {
+        this.world = world;
+        this.cluster = cluster;
+        this.node = node;
+        setClock(0);
+    }
+
+    void setClock(long wrongBySeconds) {
+        wrongSeconds = wrongBySeconds;
+        node.clock.drift(1, SECONDS.toNanos(world.skippedSeconds + wrongSeconds));
+    }
+
+    ProcessLife process(ProcessLife.Role role) {
+        return new ProcessLife(world, this, role, node.clock);
+    }
+
+    /** For the simulation's own use. */
+    Volume volume() {
+        return new EmbeddedVolume(node.host.by(node.clock), node.get(), cluster.meta::open);
+    }
+
+    @Override
+    public String toString() {
+        return node.name;
+    }
+}

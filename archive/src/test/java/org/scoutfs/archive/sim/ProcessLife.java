@@ -1,0 +1,217 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.ForwardingHost;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.host.Simulation;
+
+/**
+ * One process of an agent or a command. All that it does to the world goes through a {@link StoreClient} or a
+ * {@link WatchedVolume}: so it can end before any of these calls, and does nothing afterwards.
+ */
+final class ProcessLife {
+    final World world;
+    final Role role;
+    final Machine machine;
+    final AgentLog log;
+
+    /** Cannot write to stores, as with a read-only mount or key. */
+    boolean readOnly;
+
+    /** Whether a request of it has failed by a fault of a store. */
+    boolean hasMetFault;
+
+    private final StringBuilder said = new StringBuilder();
+    private final Host host;
+    private long callsLeft = Long.MAX_VALUE;
+    private int threads;
+    private boolean killed;
+    private boolean ended;
+    private @Nullable Exception failure;
+    private Runnable onKill = () -> {};
+
+    /** What a process is, and so what it may do. */
+    enum Role {
+        AGENT,
+        STAGE,
+        VERIFY,
+        RESTORE,
+        RELEASE,
+        PRUNE,
+        /** Dry runs and status: they change nothing. */
+        QUERY;
+
+        /** Whether the present thread of such a process may have to read cold contents. */
+        boolean mayOrderRestores() {
+            String thread = Thread.currentThread().getName();
+            return switch (this) {
+                case AGENT -> thread.startsWith("archive-stage") || thread.startsWith("archive-copy");
+                case STAGE, VERIFY, RESTORE -> true;
+                case RELEASE, PRUNE, QUERY -> false;
+            };
+        }
+    }
+
+    /** Unwinds the threads of a process that is no more. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+
+        Killed() {
+            super("the process was killed", null, false, false);
+        }
+    }
+
+    ProcessLife(World world, Machine machine, Role role, HostClock clock) {
+        this.world = world;
+        this.machine = machine;
+        this.role = role;
+        PrintWriter out = new PrintWriter(new Lines());
+        this.log = new AgentLog(out, out, false);
+        this.host = new ForwardingHost(machine.node.host.by(clock)) {
+            @Override
+            public Thread platform(String name, Runnable body) {
+                threads++;
+                return super.platform(name, () -> {
+                    try {
+                        body.run();
+                    } catch (RuntimeException | Error e) {
+                        failed(e);
+                    } finally {
+                        threads--;
+                    }
+                });
+            }
+        };
+        machine.processes.add(this);
+    }
+
+    /** Runs the main thread. */
+    ProcessLife start(String name, Simulation.Body main) {
+        host.threads().platform(name, () -> {
+            try {
+                world.note("starts on " + machine);
+                main.run();
+            } catch (IOException | FsException e) {
+                world.say("fails: " + e);
+                failure = e;
+            } catch (Exception e) {
+                failed(e);
+            } finally {
+                ended = true;
+            }
+        });
+        return this;
+    }
+
+    private void failed(Throwable why) {
+        if (!isKilled()) {
+            world.found(why);
+        }
+    }
+
+    Host host() {
+        return host;
+    }
+
+    Volume volume() {
+        return WatchedVolume.of(this, machine.volume());
+    }
+
+    List<ArchiveStore> open(List<SimulatedStore> stores) throws IOException {
+        List<ArchiveStore> opened = new ArrayList<>();
+        for (SimulatedStore store : stores) {
+            opened.add(store.open(this));
+        }
+        return opened;
+    }
+
+    /** All that it has printed. */
+    String said() {
+        return said.toString();
+    }
+
+    /** With what it has ended; null if with nothing, or not yet. */
+    @Nullable
+    Exception failure() {
+        return failure;
+    }
+
+    boolean isKilled() {
+        return killed || machine.node.isCut();
+    }
+
+    /** From then on it holds no lock. */
+    boolean isEnded() {
+        return ended || isKilled();
+    }
+
+    boolean hasThreads() {
+        return threads > 0;
+    }
+
+    /** @param wake ends its pauses */
+    void onKill(Runnable wake) {
+        onKill = wake;
+    }
+
+    void killAfter(long calls) {
+        callsLeft = calls;
+    }
+
+    void kill() {
+        if (!killed && !ended) {
+            killed = true;
+            world.note(role + " on " + machine + " is killed");
+            machine.node.host.threads().virtual("kill", onKill);
+        }
+    }
+
+    void beforeCall() {
+        if (--callsLeft < 0 && !isEnded()) {
+            world.count(role == Role.AGENT ? Event.AGENT_KILLED : Event.COMMAND_KILLED);
+            kill();
+        }
+        requireAlive();
+    }
+
+    void requireAlive() {
+        if (isKilled()) {
+            throw new Killed();
+        }
+    }
+
+    void sleep(long nanos) {
+        try {
+            machine.node.host.clock().sleep(nanos);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+        requireAlive();
+    }
+
+    /** What it prints. */
+    private final class Lines extends StringWriter {
+        @Override
+        public void flush() {
+            String line = toString();
+            getBuffer().setLength(0);
+            if (!isKilled()) {
+                said.append(line);
+                world.say("> " + line.strip());
+                if (line.contains("a new history begins")) {
+                    world.count(Event.NEW_HISTORY);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,333 @@
+package org.scoutfs.archive.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.MemoryStorage;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.sim.KnownTree.Contents;
+import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.host.TestHost;
+
+/** A store with its faults, and what it has cost. Processes reach it through a {@link StoreClient}. */
+final class SimulatedStore {
+    private static final HostClock UNUSED_CLOCK = TestHost.create(0).clock();
+
+    /** What is wrong with the whole store. */
+    enum Fault {
+        NONE,
+        DOWN,
+        FULL,
+        /** Some requests fail, before or after they take effect. */
+        FLAKY
+    }
+
+    /** Requests, and bytes of contents. */
+    record Costs(long requests, long stored, long fetched, long released) {
+        Costs since(Costs before) {
+            return new Costs(
+                    requests - before.requests,
+                    stored - before.stored,
+                    fetched - before.fetched,
+                    released - before.released);
+        }
+    }
+
+    final ObjectStorage objects;
+
+    /** Contents get cold so long after they were written; negative: never. */
+    final long coldAfterSeconds;
+
+    final long restoreSeconds;
+    final boolean versioned;
+
+    /** Larger objects are refused. */
+    final long maxObjectBytes;
+
+    Fault fault = Fault.NONE;
+
+    /** How much longer each upload of contents takes. */
+    long uploadNanos;
+
+    final Map<String, ProcessLife> locks = new HashMap<>();
+
+    /** From when objects whose restore was ordered can be read. */
+    final Map<String, Long> restores = new HashMap<>();
+
+    /** The last moment that there was when each state of the catalog was written. */
+    final Map<CatalogState, Integer> published = new HashMap<>();
+
+    /** The moments that each state was found to be of. */
+    final Map<CatalogState, TreeHistory.Span> found = new HashMap<>();
+
+    /** Contents that status called archived, and the moment from which their records were durable. */
+    final Map<Contents, Integer> promisedContents = new HashMap<>();
+
+    /** The latest state is of this moment or a later one. */
+    int promisedMoment;
+
+    /** But for those of locks. */
+    long requests;
+
+    long storedBytes;
+    long fetchedBytes;
+
+    /** Of the copies of files that were released. */
+    long releasedBytes;
+
+    private final World world;
+    private final String name;
+    private final Map<String, Long> modified = new HashMap<>();
+    private final Map<ObjectName, Long> damagedNanos = new HashMap<>();
+    private final Map<Place, SparseBytes> copies = new HashMap<>();
+    private final Set<String> damagedObjects = new TreeSet<>();
+    private final Set<String> damagedSegments = new TreeSet<>();
+    private final ArchiveStore direct;
+
+    /** @param directory null for a store in memory */
+    SimulatedStore(World world, int id, long fsid, @Nullable Path directory) throws IOException {
+        this.world = world;
+        this.name = "store" + id;
+        this.objects = directory == null ? new MemoryStorage(world::seconds) : new DirectoryStorage(directory, id);
+        boolean cold = directory == null && world.has(Feature.COLD) && (id == 1 || world.oneIn(2));
+        this.coldAfterSeconds = !cold ? -1 : world.oneIn(2) ? 0 : world.random.nextInt(30);
+        this.restoreSeconds = 1 + world.random.nextInt(20);
+        this.versioned = directory == null && world.has(Feature.VERSIONED);
+        boolean refuses = directory == null && world.has(Feature.LARGE_FILES) && world.oneIn(3);
+        this.maxObjectBytes = refuses ? PackWriter.FILE_BYTES + 1000 : Long.MAX_VALUE;
+        if (directory == null) {
+            createInMemory(id, fsid);
+        } else if (world.oneIn(2)) {
+            world.count(Event.VERSION_1);
+            TestStores.createVersion1(directory, id, fsid);
+        } else {
+            world.count(Event.VERSION_3);
+            TestStores.createVersion3(directory, id, fsid);
+        }
+        if (directory != null) {
+            // as releases of that time made it
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        this.direct = ArchiveStore.open(objects, _ -> objects, id);
+        world.note(name + " packed " + direct.isPacked() + ", cold after " + coldAfterSeconds + ", versioned "
+                + versioned);
+    }
+
+    private void createInMemory(int id, long fsid) throws IOException {
+        NewStore store = new NewStore(id, fsid, !world.oneIn(3));
+        if (!store.packs()) {
+            world.count(Event.UNPACKED_STORE);
+        }
+        if (world.oneIn(3)) {
+            world.count(Event.CONTENTS_ELSEWHERE);
+            store.create(
+                    new StoreClient(this, null, StoreClient.Holds.CONTROL),
+                    new StoreClient(this, null, StoreClient.Holds.CONTENTS));
+        } else {
+            store.create(objects);
+        }
+    }
+
+    ArchiveStore open(ProcessLife process) throws IOException {
+        boolean split = new String(objects.get("store"), UTF_8).contains("contents=");
+        return ArchiveStore.open(
+                new StoreClient(this, process, split ? StoreClient.Holds.CONTROL : StoreClient.Holds.ALL),
+                _ -> new StoreClient(this, process, StoreClient.Holds.CONTENTS),
+                world.random.nextLong());
+    }
+
+    /** For the simulation's own use: nothing fails, is cold, takes time or is counted. */
+    ArchiveStore direct() {
+        return direct;
+    }
+
+    Catalog catalog() {
+        return new Catalog(objects, UNUSED_CLOCK, () -> 0);
+    }
+
+    static boolean isContents(String object) {
+        return ObjectStorage.CONTENTS.stream().anyMatch(object::startsWith);
+    }
+
+    /** An object was written or removed. */
+    void changed(String object) throws IOException {
+        modified.put(object, world.seconds());
+        restores.remove(object);
+        if (isContents(object) || object.startsWith(MovedObjects.PREFIX)) {
+            copies.clear();
+        } else if (object.startsWith("catalog/states/")) {
+            catalog().states().forEach(state -> published.putIfAbsent(state, world.history.last()));
+        }
+    }
+
+    /** Objects of version 1 are written past the storage: they count as written when they are first seen. */
+    long modifiedSeconds(String object) {
+        return modified.computeIfAbsent(object, _ -> world.seconds());
+    }
+
+    boolean hasColdClass(String object) {
+        return coldAfterSeconds >= 0
+                && isContents(object)
+                && world.seconds() - modifiedSeconds(object) >= coldAfterSeconds;
+    }
+
+    boolean isCold(String object) {
+        return hasColdClass(object) && world.seconds() < restores.getOrDefault(object, Long.MAX_VALUE);
+    }
+
+    /** The process that archives; null if none does. */
+    @Nullable
+    ProcessLife archiver() {
+        ProcessLife holder = locks.get("lock");
+        return holder == null || holder.isEnded() ? null : holder;
+    }
+
+    /** Names and lengths of the objects below a folder. */
+    SortedMap<String, Long> list(String folder) throws IOException {
+        SortedMap<String, Long> all = new TreeMap<>();
+        objects.forEach(folder, object -> {
+            modifiedSeconds(object.name());
+            all.put(object.name(), object.bytes());
+            return true;
+        });
+        return all;
+    }
+
+    /** Null if the copy is damaged or missing. */
+    @Nullable
+    SparseBytes read(ArchiveRecord record) throws IOException {
+        if (!copies.containsKey(record.place())) {
+            // a new one, since an open store remembers where objects have moved
+            try (StoredObject object =
+                    ArchiveStore.open(objects, _ -> objects, 0).open(record.place())) {
+                copies.put(record.place(), SparseBytes.read(object));
+            } catch (DamagedObjectException e) {
+                return null;
+            }
+        }
+        return copies.get(record.place());
+    }
+
+    /** About how long a copy is in the store. */
+    long objectBytes(ArchiveRecord record) {
+        return record.place().in() == null ? 0 : record.place().in().bytes();
+    }
+
+    /** Where a copy is now; null in a store of version 1, and if it is missing. */
+    Place.@Nullable Part part(ArchiveRecord record) throws IOException {
+        Place.Part part = record.place().in();
+        while (part != null && objects.info(part.object()) == null) {
+            part = direct.moved().read(part.object()).get(part.offset());
+        }
+        return part;
+    }
+
+    Costs costs() {
+        return new Costs(requests, storedBytes, fetchedBytes, releasedBytes);
+    }
+
+    /** For another cluster, whose time runs while that of the present one stands. @return undoes it */
+    Runnable setFaultsAside() {
+        Fault before = fault;
+        Map<String, Long> ordered = Map.copyOf(restores);
+        fault = Fault.NONE;
+        return () -> {
+            fault = before;
+            restores.clear();
+            restores.putAll(ordered);
+        };
+    }
+
+    /** Changes a byte of a sound copy, or removes its object. */
+    void damage(ArchiveRecord record) throws IOException {
+        Place.Part part = part(record);
+        String object = part == null ? record.place().object() : part.object();
+        if ((part == null || !part.isInPack()) && world.oneIn(3)) {
+            objects.delete(List.of(object));
+        } else {
+            long end = part == null ? objects.info(object).bytes() : part.offset() + part.bytes();
+            // the first part of a larger file may be a hole, which nothing reads
+            flip(object, record.size() < ArchiveStore.PART_BYTES ? (part == null ? 0 : part.offset()) : end - 1);
+        }
+        copies.clear();
+        damagedObjects.add(object);
+        damagedNanos.put(record.object(), world.nanos.getAsLong());
+        world.count(Event.COPY_DAMAGED);
+        world.note(name + " " + record.place());
+    }
+
+    private void flip(String object, long at) throws IOException {
+        byte[] bytes = objects.get(object);
+        bytes[(int) at]++;
+        objects.put(object, bytes);
+    }
+
+    boolean wasDamagedSince(ArchiveRecord record, long nanos) {
+        return damagedNanos.containsKey(record.object()) && damagedNanos.get(record.object()) >= nanos;
+    }
+
+    boolean wasDamaged(ArchiveRecord record) {
+        return damagedNanos.containsKey(record.object());
+    }
+
+    /** Of a cold pack only the checksum of the whole can be had. */
+    boolean seemsDamaged(ArchiveRecord record) throws IOException {
+        return wasDamaged(record)
+                || coldAfterSeconds >= 0 && damagedObjects.contains(part(record).object());
+    }
+
+    /** The segments that a state names. */
+    private List<String> segments(CatalogState state) throws IOException {
+        String number = "-%08x-%016x-%016x".formatted(state.number(), state.seq(), state.id());
+        String text = new String(objects.get("catalog/states/%012d%s".formatted(state.unixSeconds(), number)), UTF_8);
+        return text.lines()
+                .filter(line -> line.matches("\\p{XDigit}{16} .*"))
+                .map(line -> "catalog/segments/" + line.substring(0, 16))
+                .toList();
+    }
+
+    void damage(CatalogState state) throws IOException {
+        String segment = world.any(segments(state));
+        flip(segment, world.random.nextLong(objects.info(segment).bytes()));
+        damagedSegments.add(segment);
+        world.count(Event.CATALOG_DAMAGED);
+        world.note(name + " " + segment);
+    }
+
+    boolean wasDamaged(CatalogState state) throws IOException {
+        return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
+    }
+
+    boolean hasDamagedSegment() throws IOException {
+        return list("catalog/segments/").keySet().stream().anyMatch(damagedSegments::contains);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,275 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.sim.KnownTree.Contents;
+import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+
+/**
+ * A state of a catalog with the contents that stores have for it. Making one checks it: its tree existed, and each file
+ * has a sound copy of contents that it had, no older than those that status called archived.
+ */
+final class StoredTree {
+    /** The moments that had its names, attributes, sizes and times. */
+    final TreeHistory.Span moments;
+
+    private final World world;
+    private final String name;
+    private final KnownTree then;
+
+    /** The latest copies of each regular file that is not empty, by its id. */
+    private final Map<Integer, List<Copy>> copies = new HashMap<>();
+
+    private record Copy(SimulatedStore store, ArchiveRecord record, boolean interim) {}
+
+    /** @param stores that have contents for it */
+    StoredTree(World world, SimulatedStore store, CatalogState state, List<SimulatedStore> stores)
+            throws FsException, IOException {
+        this.world = world;
+        this.name = state + " of " + store;
+        SeenTree seen = SeenTree.of(store.catalog().lookup(state));
+        moments = store.found.computeIfAbsent(
+                state, _ -> world.history.find(seen, new TreeHistory.Span(0, store.published.get(state)), name));
+        then = world.history.at(moments.last());
+        for (Map.Entry<String, Node> path : then.paths().entrySet()) {
+            Node node = path.getValue();
+            if (node.isRegular() && node.contents.bytes.size > 0) {
+                copies.put(node.id, latest(seen.paths.get(path.getKey()), stores));
+                check(node, stores);
+            }
+        }
+        world.count(Event.STATE_CHECKED);
+    }
+
+    /** Checks all states that a store has. */
+    static void checkAll(World world, SimulatedStore store) throws FsException, IOException {
+        List<CatalogState> states = store.catalog().states();
+        world.require(store.promisedMoment == 0 || !states.isEmpty(), "%s has lost all states", store);
+        for (CatalogState state : states) {
+            if (!store.wasDamaged(state)) {
+                StoredTree stored = new StoredTree(world, store, state, List.of(store));
+                stored.checkPlan(store, RestorePlan.ofVolume(List.of(store.direct()), store.catalog(), state));
+                world.require(
+                        !state.equals(states.getLast()) || stored.moments.last() >= store.promisedMoment,
+                        "the latest state, %s, is of %s, but one of change %d was there",
+                        stored.name,
+                        stored.moments,
+                        store.promisedMoment);
+            }
+        }
+    }
+
+    /** Null if there is none that can be read. */
+    static @Nullable StoredTree latest(World world, SimulatedStore store) throws FsException, IOException {
+        CatalogState state = store.catalog().latest();
+        return state == null || store.wasDamaged(state) ? null : new StoredTree(world, store, state, List.of(store));
+    }
+
+    private static List<Copy> latest(SeenTree.Inode inode, List<SimulatedStore> stores) {
+        List<Copy> all = new ArrayList<>();
+        for (SimulatedStore store : stores) {
+            all.add(new Copy(store, ArchiveRecord.of(inode.ino(), inode.stored(), store.direct()), false));
+            all.add(new Copy(store, ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()), true));
+        }
+        all.removeIf(copy -> copy.record == null);
+        long latest =
+                all.stream().mapToLong(copy -> copy.record.version()).max().orElse(0);
+        return all.stream().filter(copy -> copy.record.version() == latest).toList();
+    }
+
+    private void check(Node node, List<SimulatedStore> stores) throws IOException {
+        Contents promised = node.contents
+                .andEarlier()
+                .filter(one -> stores.stream()
+                        .anyMatch(
+                                store -> store.promisedContents.getOrDefault(one, Integer.MAX_VALUE) < moments.first()))
+                .findFirst()
+                .orElse(null);
+        world.require(
+                promised == null || !copies.get(node.id).isEmpty(),
+                "%s has nothing for %s, although %s was archived",
+                name,
+                node,
+                promised);
+        for (Copy copy : copies.get(node.id)) {
+            Contents stored = contents(node, moments.first(), copy);
+            world.require(
+                    stored != null,
+                    "%s has %s with %s for %s, which had %s",
+                    name,
+                    copy,
+                    copy.store.read(copy.record),
+                    node,
+                    node.contents.andEarlier().toList());
+            world.require(
+                    promised == null || stored == null || copy.interim || stored.isAtLeast(promised),
+                    "%s has %s for %s, although %s was archived",
+                    name,
+                    stored,
+                    node,
+                    promised);
+            if (copy.interim) {
+                world.count(Event.INTERIM_COPY_CHECKED);
+            }
+        }
+    }
+
+    /** What a copy has; null if the file, as it was at a moment, cannot have got that. */
+    private @Nullable Contents contents(Node node, int moment, Copy copy) throws IOException {
+        ArchiveRecord record = copy.record;
+        SparseBytes bytes = copy.store.read(record);
+        if (bytes == null && !copy.store.wasDamaged(record)) {
+            throw new AssertionError(name + " needs " + copy + " for " + node + ", which is gone");
+        }
+        Contents same = node.contents
+                .andEarlier()
+                .filter(one -> bytes == null ? one.bytes.size == record.size() : one.bytes.equals(bytes))
+                .filter(one -> one.mtime == null || one.mtime.equals(record.mtime()))
+                .findFirst()
+                .orElse(null);
+        if (same != null) {
+            return same.mtime == null ? new Contents(same.bytes, same).at(record.mtime()) : same;
+        }
+        if (!copy.interim) {
+            return null;
+        }
+        // It was read from a file that changed meanwhile, or from a later file of the same name.
+        Stream<Contents> later = world.history.at(moment).paths().entrySet().stream()
+                .filter(path -> path.getValue().id == node.id)
+                .flatMap(path -> world.history.contents(path.getKey(), moment).stream());
+        List<SparseBytes> had = Stream.concat(node.contents.andEarlier(), later)
+                .map(one -> one.bytes)
+                .toList();
+        SparseBytes read = bytes == null ? SparseBytes.EMPTY.withSize(record.size()) : bytes;
+        return bytes == null || read.isMixOf(had) ? new Contents(read, null).at(record.mtime()) : null;
+    }
+
+    /** What a restore would choose; far cheaper than making the volume. */
+    private void checkPlan(SimulatedStore store, RestorePlan plan) throws FsException, IOException {
+        for (Node node : then.files()) {
+            ContentsChoice.Choice choice = plan.file(node.ino);
+            for (ContentsChoice.Copy chosen :
+                    choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
+                Copy copy = new Copy(store, chosen.record(), chosen.interim());
+                world.require(
+                        contents(node, moments.first(), copy) != null,
+                        "a restore of %s gives %s contents that it never had: %s",
+                        name,
+                        node,
+                        copy);
+            }
+        }
+    }
+
+    /** Whether the state has a file with the very contents that it had then. */
+    boolean isExact(Node node) {
+        return copies.getOrDefault(node.id, List.of()).stream()
+                .anyMatch(copy -> !copy.interim
+                        && copy.record.mtime().equals(node.contents.mtime)
+                        && copy.record.size() == node.contents.bytes.size);
+    }
+
+    /** Whether the state has contents for a path that were written after a time. */
+    boolean hasContentsSince(String path, long seconds) {
+        Node node = then.paths().get(path);
+        return node != null
+                && copies.getOrDefault(node.id, List.of()).stream()
+                        .anyMatch(copy -> copy.record.mtime().seconds() >= seconds);
+    }
+
+    /**
+     * Checks a volume that was made of this state.
+     *
+     * @param listed the paths that the restore has named
+     * @return its tree, with the contents that reads have to give
+     */
+    KnownTree restored(Volume volume, SeenTree seen, Map<String, Outcome> listed) throws FsException, IOException {
+        KnownTree tree = then.copy();
+        world.require(
+                seen.paths.keySet().equals(then.paths().keySet()),
+                "a restore of %s has the names %s",
+                name,
+                seen.paths.keySet());
+        world.throwFinding();
+        for (Map.Entry<String, Node> path : then.paths().entrySet()) {
+            Node node = path.getValue();
+            if (copies.containsKey(node.id)) {
+                Node restored =
+                        restored(volume, path.getKey(), node, seen.paths.get(path.getKey()), listed.get(path.getKey()));
+                tree.put(restored);
+                if (restored.id != node.id) {
+                    int slash = path.getKey().lastIndexOf('/');
+                    tree.name(
+                            then.paths().get(path.getKey().substring(0, Math.max(1, slash))).id,
+                            path.getKey().substring(slash + 1),
+                            restored.id);
+                }
+            }
+        }
+        String difference = TreeHistory.difference(tree, seen);
+        world.require(difference == null, "in a restore of %s, %s", name, difference);
+        return tree;
+    }
+
+    private Node restored(Volume volume, String path, Node node, SeenTree.Inode inode, @Nullable Outcome outcome)
+            throws FsException, IOException {
+        List<Copy> latest = copies.get(node.id);
+        boolean sound = false;
+        for (Copy copy : latest) {
+            sound |= !copy.store.seemsDamaged(copy.record);
+        }
+        String what = "a restore of %s, which has %s for %s, lists it as %s".formatted(name, latest, path, outcome);
+        if (inode.size() == 0) {
+            world.require(!sound && outcome == Outcome.UNFILLED, "%s and leaves it empty", what);
+            world.count(Event.UNFILLED_FILE_LISTED);
+            return node.withContents(new Contents(SparseBytes.EMPTY, null));
+        }
+        Copy copy = null;
+        try (VolumeFile file = volume.open(inode.ino(), Volume.Access.READ)) {
+            for (SimulatedStore store : world.stores) {
+                ArchiveRecord record = ArchiveRecord.of(inode.ino(), file, store.direct());
+                if (record != null && record.covers(file.state())) {
+                    copy = new Copy(store, record, outcome == Outcome.INTERIM || outcome == Outcome.EARLIER_FILE);
+                }
+            }
+        }
+        if (copy == null) {
+            throw new AssertionError(what + " and gives it no record");
+        }
+        world.require(
+                !sound || copy.record.version() == latest.getFirst().record.version() && inode.ino() == node.ino,
+                "%s and gives it %s",
+                what,
+                copy);
+        for (int moment = moments.last(); moment >= (outcome == Outcome.EARLIER_FILE ? 0 : moments.first()); moment--) {
+            Node had = world.history.at(moment).paths().get(path);
+            boolean same = had != null
+                    && had.isRegular()
+                    && had.ino == inode.ino()
+                    && had.mode == inode.mode()
+                    && had.xattrs.equals(inode.xattrs());
+            Contents contents = same ? contents(had, moment, copy) : null;
+            if (contents != null) {
+                world.require(
+                        outcome != null || contents.bytes.equals(had.contents.bytes) || had.contents.mtime == null,
+                        "%s and gives it earlier contents",
+                        what);
+                return had.withContents(contents);
+            }
+        }
+        throw new AssertionError(what + " and gives it " + copy + ", which that name never had");
+    }
+}

@@ -1,0 +1,224 @@
+package org.scoutfs.archive.sim;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.host.Simulation;
+
+/** The part of a volume's life in which programs, commands and faults come at random. */
+final class Turmoil {
+    private static final long MAX_PAUSE_NANOS = SECONDS.toNanos(3);
+    private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    private final World world;
+    private final VolumeLife life;
+    private final List<Simulation.Body> steps = new ArrayList<>();
+    private @Nullable Snapshot snapshot;
+    private @Nullable ProcessLife prune;
+
+    /** @param uncertain the moments that it can have */
+    private record Snapshot(Runnable goBack, TreeHistory.Span uncertain, long seconds) {}
+
+    Turmoil(World world, VolumeLife life) {
+        this.world = world;
+        this.life = life;
+        add(4, this::read);
+        add(2, () -> life.commands.status(world.any(world.stores), _ -> {}));
+        add(2, () -> maybeKill(life.commands.release(false)));
+        add(2, this::runCommand);
+        add(1, this::stopAgent);
+        add(Feature.KILLS, 3, this::killAgent);
+        add(Feature.STORE_FAULTS, 4, this::changeStoreFault);
+        add(Feature.DAMAGE, 4, this::damage);
+        add(Feature.POWER_FAILURES, 1, this::losePower);
+        add(Feature.SNAPSHOTS, 3, this::useSnapshot);
+        add(Feature.CLOCK_JUMPS, 2, this::setClock);
+        add(Feature.PRUNE, 3, this::prune);
+        add(Feature.RESTORES, 1, this::drill);
+    }
+
+    private void add(int weight, Simulation.Body step) {
+        steps.addAll(Collections.nCopies(weight, step));
+    }
+
+    private void add(Feature feature, int weight, Simulation.Body step) {
+        add(world.has(feature) ? weight : 0, step);
+    }
+
+    void run() throws Exception {
+        life.programs.change();
+        for (int left = 6 + world.random.nextInt(20); left > 0; left--) {
+            for (Machine machine : life.machines) {
+                if (life.agents.on(machine) == null && !world.oneIn(3)) {
+                    life.agents.start(machine, false);
+                }
+            }
+            life.advance(world.random.nextLong(MAX_PAUSE_NANOS));
+            world.any(steps).run();
+        }
+    }
+
+    private void read() {
+        List<Node> files = world.history.at(world.history.done()).files();
+        if (!files.isEmpty()) {
+            life.programs.read(world.any(files));
+        }
+    }
+
+    private void runCommand() {
+        maybeKill(
+                switch (world.random.nextInt(6)) {
+                    case 0 -> life.commands.stage();
+                    case 1 -> life.commands.release(true);
+                    case 2 -> life.commands.runOnce(true);
+                    case 3 -> runOnce();
+                    default -> life.commands.verify(world.any(world.stores), world.oneIn(2), _ -> {});
+                });
+    }
+
+    private ProcessLife runOnce() {
+        life.machines.forEach(life.agents::stop);
+        life.advanceUntil(MAX_PAUSE_NANOS, life.agents::areOver);
+        return life.commands.runOnce(false);
+    }
+
+    private void maybeKill(ProcessLife command) {
+        if (world.has(Feature.KILLS) && world.oneIn(3)) {
+            command.killAfter(world.random.nextInt(60));
+        }
+    }
+
+    private void killAgent() {
+        ProcessLife agent = life.agents.on(world.any(life.machines));
+        if (agent != null) {
+            agent.killAfter(world.random.nextInt(100));
+            life.advanceUntil(MAX_PAUSE_NANOS, agent::isEnded);
+            agent.kill();
+        }
+    }
+
+    /** An agent that is stopped in order leaves a catalog with all that was durable, or says that it does not. */
+    private void stopAgent() throws Exception {
+        Machine machine = world.any(life.machines);
+        ProcessLife agent = life.agents.on(machine);
+        List<SimulatedStore> held = world.stores.stream()
+                .filter(store -> agent != null && store.archiver() == agent)
+                .toList();
+        int durable = world.history.uncertain().first();
+        // it may not have begun the store's history yet
+        life.advance(SECONDS.toNanos(1));
+        life.agents.stop(machine);
+        if (held.isEmpty() || !life.advanceUntil(SECONDS.toNanos(10), agent::isEnded) || agent.hasMetFault) {
+            return;
+        }
+        for (SimulatedStore store : held) {
+            StoredTree latest = StoredTree.latest(world, store);
+            if (!store.hasDamagedSegment()) {
+                world.require(
+                        latest != null && latest.moments.last() >= durable,
+                        "after an orderly stop %s lacks change %d: %s",
+                        store,
+                        durable,
+                        agent.said());
+                store.promisedMoment = Math.max(store.promisedMoment, durable);
+                world.count(Event.LAST_STATE_CHECKED);
+            }
+        }
+    }
+
+    private void changeStoreFault() {
+        SimulatedStore store = world.any(world.stores);
+        boolean well = store.fault == SimulatedStore.Fault.NONE;
+        store.fault = well ? world.any(List.of(SimulatedStore.Fault.values())) : SimulatedStore.Fault.NONE;
+        world.note(store + " is " + store.fault);
+    }
+
+    private void damage() throws Exception {
+        List<Node> files = world.history.at(world.history.done()).files();
+        SimulatedStore store = world.any(world.stores);
+        CatalogState latest = store.catalog().latest();
+        if (latest != null && world.oneIn(6)) {
+            store.damage(latest);
+        } else if (!files.isEmpty()) {
+            Node file = world.any(files);
+            for (SimulatedStore each : world.oneIn(4) ? world.stores : List.of(store)) {
+                ArchiveRecord record = life.cluster.call(() -> life.record(file, each));
+                if (record != null && each.read(record) != null) {
+                    each.damage(record);
+                }
+            }
+        }
+    }
+
+    private void losePower() throws Exception {
+        life.losePower();
+        if (world.oneIn(3)) {
+            life.skipDays(2);
+        }
+        life.recover(world.history.uncertain());
+        life.programs.change();
+    }
+
+    private void useSnapshot() throws Exception {
+        if (snapshot == null) {
+            if (prune == null || prune.isEnded()) {
+                world.note("snapshot");
+                snapshot = new Snapshot(life.cluster.snapshot(), world.history.uncertain(), world.seconds());
+            }
+            return;
+        }
+        life.losePower();
+        world.count(Event.SNAPSHOT_ROLLBACK);
+        snapshot.goBack.run();
+        world.stores.forEach(store -> store.promisedContents.clear());
+        life.recover(snapshot.uncertain);
+        snapshot = null;
+        life.programs.change();
+        // the seqs may pass those of the store before an agent starts
+        life.advance(world.oneIn(2) ? 0 : 3 * MAX_PAUSE_NANOS);
+    }
+
+    private void setClock() {
+        Machine machine = world.any(life.machines);
+        long seconds = world.any(List.of(90L, 7200L, 400 * DAY_SECONDS)) * (world.oneIn(2) ? 1 : -1);
+        machine.setClock(machine.wrongSeconds == 0 ? seconds : 0);
+        world.count(
+                machine.wrongSeconds > 0 || machine.wrongSeconds == 0 && seconds > 0
+                        ? Event.CLOCK_AHEAD
+                        : Event.CLOCK_BEHIND);
+        world.note("the clock of " + machine + " is wrong by " + machine.wrongSeconds);
+    }
+
+    private void prune() {
+        if (prune != null && !prune.isEnded()) {
+            return;
+        }
+        long minAge = world.any(List.of(0L, 0L, 10L, DAY_SECONDS));
+        PruneOptions options = new PruneOptions(minAge, minAge, world.oneIn(5));
+        // as the manual says: a snapshot that is older than --min-age is of no use
+        boolean outlasts = snapshot != null
+                && world.seconds() - snapshot.seconds + 3600 < minAge
+                && !world.has(Feature.CLOCK_JUMPS);
+        snapshot = outlasts || options.dryRun() ? snapshot : null;
+        if (!life.agents.areOver()) {
+            world.count(Event.PRUNE_BESIDE_AGENT);
+        }
+        prune = life.commands.prune(world.any(world.stores), options, _ -> {});
+        maybeKill(prune);
+    }
+
+    /** The living volume stands still meanwhile, wherever its processes are. */
+    private void drill() throws Exception {
+        if (!world.events.containsKey(Event.DRILL)) {
+            Restore.drill(world);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package org.scoutfs.archive.sim;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.mount.Cluster;
+import org.scoutfs.vfs.Vfs;
+
+/**
+ * A volume from its making until it is lost, with its hosts. Methods run on the test's thread unless they say
+ * otherwise.
+ */
+final class VolumeLife implements AutoCloseable {
+    /** For all that has to end once faults have. */
+    static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    final Cluster cluster;
+    final long fsid;
+    final List<Machine> machines = new ArrayList<>();
+    final Programs programs;
+    final Agents agents;
+    final Commands commands;
+    final RandomUser user;
+
+    private final World world;
+
+    VolumeLife(World world, RandomUser user, int hosts) throws Exception {
+        this.world = world;
+        this.user = user;
+        this.fsid = world.random.nextLong();
+        this.cluster = Cluster.withFsid(world.random.nextLong(), 1, fsid);
+        cluster.simulation.repeatExactly();
+        cluster.simulation.advance(world.nanos.getAsLong());
+        world.nanos = cluster.simulation.clock()::nanoTime;
+        machines.add(new Machine(world, cluster, cluster.member(0)));
+        if (hosts > 1) {
+            machines.add(new Machine(world, cluster, cluster.client()));
+        }
+        this.programs = new Programs(world, user, machines);
+        this.agents = new Agents(world, machines);
+        this.commands = new Commands(world, this);
+    }
+
+    void mount() throws Exception {
+        cluster.mountAll(machines.stream().map(machine -> machine.node).toList());
+        for (Machine machine : machines) {
+            if (world.oneIn(3)) {
+                machine.node.slowMetadata(world.random.nextInt(500_000));
+            }
+        }
+    }
+
+    /** Lets time pass until a condition holds, at most so long; whether it holds. */
+    boolean advanceUntil(long nanos, BooleanSupplier condition) {
+        boolean holds = cluster.simulation.advanceUntil(nanos, () -> world.hasFinding() || condition.getAsBoolean());
+        world.throwFinding();
+        return holds;
+    }
+
+    void advance(long nanos) {
+        advanceUntil(nanos, () -> false);
+    }
+
+    void await(String what, BooleanSupplier done) {
+        if (!advanceUntil(PROGRESS_NANOS, done)) {
+            throw new AssertionError("ten minutes without faults are not enough until " + what);
+        }
+    }
+
+    /** Waits for a command that has to succeed. */
+    void await(ProcessLife command) {
+        await(command.role + " ends", command::isEnded);
+        if (command.failure() != null) {
+            throw new AssertionError(command.role + " fails: " + command.said(), command.failure());
+        }
+    }
+
+    /** Whether the present contents of a file have a record. In the simulation. */
+    boolean isArchived(Machine machine, Node file, SimulatedStore store) throws FsException {
+        try (VolumeFile open = machine.volume().open(file.ino, Volume.Access.READ)) {
+            ArchiveRecord record = ArchiveRecord.of(file.ino, open, store.direct());
+            return record != null && record.covers(open.state());
+        } catch (FsException e) {
+            if (!Volume.isGone(e)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Null if it has none, or is gone. In the simulation. */
+    @Nullable
+    ArchiveRecord record(Node file, SimulatedStore store) throws FsException {
+        try (VolumeFile open = machines.getFirst().volume().open(file.ino, Volume.Access.READ)) {
+            return ArchiveRecord.of(file.ino, open, store.direct());
+        } catch (FsException e) {
+            if (!Volume.isGone(e)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** The time of day moves on, on all hosts and in the stores. No process runs. */
+    void skipDays(int days) throws IOException {
+        for (SimulatedStore store : world.stores) {
+            store.list("");
+        }
+        world.note(days + " days pass");
+        world.skippedSeconds += TimeUnit.DAYS.toSeconds(days);
+        machines.forEach(machine -> machine.setClock(machine.wrongSeconds));
+    }
+
+    /** First one machine, right after a write, and a moment later the others and the disks. */
+    void losePower() throws Exception {
+        BooleanSupplier dead = machines.getFirst().node.dieAfterWrites(1 + world.random.nextInt(60));
+        advanceUntil(SECONDS.toNanos(5), dead);
+        if (machines.size() > 1) {
+            advance(world.random.nextLong(SECONDS.toNanos(3)));
+        }
+        world.count(Event.POWER_FAILURE);
+        cutPower();
+        // the check takes as long as the rest of a short seed
+        if (world.oneIn(4)) {
+            assertThat(cluster.check().problems()).isEmpty();
+        }
+    }
+
+    private void cutPower() throws Exception {
+        cluster.losePower();
+        programs.stop();
+        for (Machine machine : machines) {
+            machine.processes.forEach(ProcessLife::kill);
+        }
+        for (Machine machine : machines) {
+            if (machine.node.isMounted()) {
+                machine.node.crash();
+            }
+        }
+        BooleanSupplier over = () -> programs.areOver()
+                && machines.stream()
+                        .flatMap(machine -> machine.processes.stream())
+                        .noneMatch(ProcessLife::hasThreads);
+        // else closing the simulation names the threads
+        if (cluster.simulation.advanceUntil(PROGRESS_NANOS, over)) {
+            machines.forEach(machine -> machine.processes.clear());
+        }
+    }
+
+    /** Mounts after {@link #losePower}. */
+    void recover(TreeHistory.Span uncertain) throws Exception {
+        mount();
+        Vfs vfs = machines.getFirst().node.vfs();
+        Set<Integer> torn = world.history.survived(cluster.call(() -> SeenTree.of(vfs)), uncertain);
+        cluster.run(() -> user.writeAgain(vfs, torn));
+    }
+
+    @Override
+    public void close() {
+        try (cluster) {
+            cutPower();
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+}

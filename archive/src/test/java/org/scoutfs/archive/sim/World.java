@@ -1,0 +1,115 @@
+package org.scoutfs.archive.sim;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.Simulation;
+import org.scoutfs.sim.Scenario;
+
+/** What outlasts the volumes of one seed. One thread runs at a time, so nothing in this package has locks. */
+final class World {
+    /** With which the clock of a {@link Simulation} begins. */
+    private static final long START_SECONDS = 1_767_225_600;
+
+    final long seed;
+    final Random random;
+    final TreeHistory history = new TreeHistory();
+    final Map<Event, Integer> events = new EnumMap<>(Event.class);
+
+    /** Those that have not been lost. */
+    List<SimulatedStore> stores = List.of();
+
+    /** Of the cluster that runs now. */
+    LongSupplier nanos = () -> 0;
+
+    /** Time of day that has passed without being simulated. */
+    long skippedSeconds;
+
+    /** Whether the present volume was made of a store. */
+    boolean restored;
+
+    private final Set<Feature> features;
+    private final Consumer<String> log;
+    private long trace;
+    private @Nullable AssertionError finding;
+
+    World(long seed, Consumer<String> log) {
+        this.seed = seed;
+        this.log = log;
+        // Random begins alike for seeds that follow each other
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.features = Feature.draw(random);
+        note("features " + features);
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
+    }
+
+    <T> T any(List<T> of) {
+        return of.get(random.nextInt(of.size()));
+    }
+
+    /** The true time of day. */
+    long seconds() {
+        return START_SECONDS + skippedSeconds + TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
+    }
+
+    void count(Event event) {
+        events.merge(event, 1, Integer::sum);
+        note(event.name());
+    }
+
+    /** Adds to the trace, which is the same in each run of a seed. */
+    void note(String what) {
+        trace = (trace * 31 + nanos.getAsLong()) * 31 + what.hashCode();
+        say(what);
+    }
+
+    /** Only for people: it may have paths and the real time. */
+    void say(String what) {
+        if (log != Scenario.SILENT) {
+            log.accept("%9.3f %-16s %s"
+                    .formatted(nanos.getAsLong() / 1e9, Thread.currentThread().getName(), what));
+        }
+    }
+
+    long trace() {
+        return trace;
+    }
+
+    /** Notes a finding without throwing: the code under test could catch that. */
+    void require(boolean holds, String format, Object... arguments) {
+        if (!holds) {
+            found(new AssertionError(format.formatted(arguments)));
+        }
+    }
+
+    void found(Throwable what) {
+        if (finding == null) {
+            say("FINDING " + what);
+            finding = what instanceof AssertionError error ? error : new AssertionError(what);
+        }
+    }
+
+    boolean hasFinding() {
+        return finding != null;
+    }
+
+    void throwFinding() {
+        if (finding != null) {
+            throw finding;
+        }
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * One simulation of all of the archive, from a seed (docs/dev/simulation.md#with-an-archive).
+ *
+ * <p>{@code ArchiveSimulation} lets each {@code VolumeLife} go through {@code Turmoil}; then the volume is lost and a
+ * {@code Restore} makes the next one, or the seed ends in {@code Calm}. {@code TreeHistory} has every tree that there
+ * was, and {@code StoredTree} compares catalogs and restored volumes with it. The product runs as a
+ * {@code ProcessLife}, which reaches the volume through {@code WatchedVolume} and the stores through
+ * {@code StoreClient}.
+ */
+package org.scoutfs.archive.sim;

@@ -421,6 +421,10 @@ tests:
         values: 0x10 1x10 0x10
       - series: 'scoutfs_archive_trouble{trouble="lost", store="/tape", instance="a:1"}'
         values: 0x10 1x10 0x10
+      - series: 'scoutfs_archive_trouble{trouble="damaged", store="/tape", instance="a:1"}'
+        values: 0x10 1x10 0x10
+      - series: 'scoutfs_archive_trouble{trouble="releasing", store="/tape", instance="a:1"}'
+        values: 0x10 1x10 0x10
     alert_rule_test:
       - alertname: ScoutfsArchiveStoreFails
         eval_time: 40s
@@ -450,7 +454,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: files cannot be archived"
-              description: "See to the reason; the agent tries them again each minute."
+              description: "See to the reason; the agent tries them again."
       - alertname: ScoutfsArchiveFilesFail
         eval_time: 1m40s
       - alertname: ScoutfsStagingFails
@@ -474,6 +478,24 @@ tests:
               summary: "/tape: programs get errors, since the archive does not have released contents"
               description: "Put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing or damaged."
       - alertname: ScoutfsArchiveLacksContents
+        eval_time: 1m40s
+      - alertname: ScoutfsArchiveCopiesDamaged
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, store: /tape}
+            exp_annotations:
+              summary: "/tape: copies in the archive are damaged"
+              description: "Run 'scoutfs archive verify --all --repair' with all stores."
+      - alertname: ScoutfsArchiveCopiesDamaged
+        eval_time: 1m40s
+      - alertname: ScoutfsReleasesRefused
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /tape}
+            exp_annotations:
+              summary: "/tape: files that are due are not released"
+              description: "Remove the cause that the agent's log names."
+      - alertname: ScoutfsReleasesRefused
         eval_time: 1m40s
 
   - name: one contradiction is enough

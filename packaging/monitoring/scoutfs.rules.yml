@@ -243,7 +243,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: files cannot be archived"
-          description: "See to the reason; the agent tries them again each minute."
+          description: "See to the reason; the agent tries them again."
 
       - alert: ScoutfsStagingFails
         expr: max by (store) (scoutfs_archive_trouble{trouble="staging"}) == 1
@@ -262,6 +262,24 @@ groups:
         annotations:
           summary: "{{ $labels.store }}: programs get errors, since the archive does not have released contents"
           description: "Put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing or damaged."
+
+      - alert: ScoutfsArchiveCopiesDamaged
+        expr: max by (store) (scoutfs_archive_trouble{trouble="damaged"}) == 1
+        for: 4s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.store }}: copies in the archive are damaged"
+          description: "Run 'scoutfs archive verify --all --repair' with all stores."
+
+      - alert: ScoutfsReleasesRefused
+        expr: max by (store) (scoutfs_archive_trouble{trouble="releasing"}) == 1
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: files that are due are not released"
+          description: "Remove the cause that the agent's log names."
 
       # The difference is the number of waits that have ended. Others may begin meanwhile.
       - alert: ScoutfsOfflineWaits

@@ -9,9 +9,15 @@ import org.scoutfs.host.WallTime;
 /** A clock that stands until the test moves it. */
 public final class AdjustableClock implements HostClock {
     private long seconds = 1_000_000;
+    private long skew;
 
     public void pass(long more) {
         seconds += more;
+    }
+
+    /** Sets the time of day so far ahead; elapsed time does not jump. */
+    public void skew(long ahead) {
+        skew = ahead;
     }
 
     public long seconds() {
@@ -25,7 +31,7 @@ public final class AdjustableClock implements HostClock {
 
     @Override
     public WallTime wallTime() {
-        return new WallTime(seconds, 0);
+        return new WallTime(seconds + skew, 0);
     }
 
     @Override
@@ -34,8 +40,11 @@ public final class AdjustableClock implements HostClock {
     }
 
     @Override
-    public void sleep(long nanos) {
-        throw new UnsupportedOperationException("nothing here sleeps");
+    public void sleep(long nanos) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        seconds += Math.ceilDiv(nanos, 1_000_000_000L);
     }
 
     @Override

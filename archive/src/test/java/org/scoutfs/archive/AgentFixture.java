@@ -49,6 +49,7 @@ public final class AgentFixture {
     public final Host host = host();
 
     private @Nullable ArchiveStore open;
+    private long processes = 100;
     private final Map<Long, History> histories = new HashMap<>();
 
     public AgentFixture(Path directory) throws IOException {
@@ -66,7 +67,7 @@ public final class AgentFixture {
     }
 
     public ArchiveStore store() throws IOException {
-        return ArchiveStore.open(root, 1);
+        return ArchiveStore.open(root, ++processes);
     }
 
     /** An agent has its store open all the time. */

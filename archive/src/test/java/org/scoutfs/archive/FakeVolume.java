@@ -61,8 +61,7 @@ public final class FakeVolume implements Volume {
         /** Those of packed stores, by name. */
         public final Map<String, String> moreRecords = new TreeMap<>();
 
-        @Nullable
-        String record(String name) {
+        public @Nullable String record(String name) {
             return name.equals(ArchiveStore.RECORD) ? record : moreRecords.get(name);
         }
 
@@ -112,7 +111,7 @@ public final class FakeVolume implements Volume {
     /** Whether it takes many files with one call. */
     public boolean batches;
 
-    Space space = new Space(1L << 40, 1L << 40);
+    public Space space = new Space(1L << 40, 1L << 40);
 
     FakeVolume(AdjustableClock clock) {
         this.clock = clock;

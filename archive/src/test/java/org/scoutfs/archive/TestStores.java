@@ -21,7 +21,6 @@ public final class TestStores {
     /** As the first releases made it: no command does any more. */
     public static void createVersion1(Path root, long id, long fsid) throws IOException {
         createOld(1, root, id, fsid);
-        PrivateFiles.createDirectories(root.resolve("objects"));
         PrivateFiles.createDirectories(root.resolve("status"));
     }
 

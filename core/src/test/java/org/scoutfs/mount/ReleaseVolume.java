@@ -38,6 +38,11 @@ public final class ReleaseVolume {
         StoredVolumes.unpack(NAME + ".tar.xz", into);
     }
 
+    /** As {@link #unpack(Path)}, what another commit wrote of the same files. */
+    public static void unpack(String commit, Path into) throws IOException, InterruptedException {
+        StoredVolumes.unpack("release-" + commit + "-v2.tar.xz", into);
+    }
+
     public static List<GoldenVolume.Row> manifest() throws IOException {
         String text = text(".manifest.txt", StandardCharsets.ISO_8859_1);
         List<GoldenVolume.Row> rows = new ArrayList<>();

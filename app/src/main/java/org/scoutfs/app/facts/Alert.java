@@ -214,7 +214,7 @@ public enum Alert {
     ARCHIVE_FILES_FAIL(
             Severity.WARNING,
             "files cannot be archived",
-            "see to the reason; the agent tries them again each minute",
+            "see to the reason; the agent tries them again",
             "These files exist only once; the others are archived. 'scoutfs status --store STORE' names one with its"
                     + " reason, the agent's log all of them."),
     METRICS_MISSING(

@@ -10,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.mount.GoldenVolume.Row;
 import org.scoutfs.mount.ReleaseVolume;
 
@@ -44,6 +46,58 @@ class ReleaseVolumeIT {
             volume.unmount();
             volume.check();
         }
+    }
+
+    /** Stores of version 1 without a catalog, and of version 3 with one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0bd92da", "c4b7f929"})
+    @Tag("slow")
+    void theStoreWorksWhole(String commit, @TempDir Path dir) throws Exception {
+        Programs.require();
+        ReleaseVolume.unpack(commit, dir);
+        Files.move(dir.resolve("v.meta"), dir.resolve("meta.img"));
+        Files.move(dir.resolve("v.data"), dir.resolve("data.img"));
+        String mark = Files.readString(dir.resolve("store/store"));
+        try (TestVolume volume = TestVolume.existing(dir);
+                ArchiveAgent agent = ArchiveAgent.ofStore(volume.mountPoint(), dir)) {
+            Programs.scoutfs(
+                    "change-quorum-config",
+                    "-F",
+                    "-Q",
+                    "0,127.0.0.1," + (PORT + 1),
+                    volume.meta().toString());
+            volume.mount("");
+            if (Files.exists(dir.resolve("store/catalog"))) {
+                restoreData(dir, "before");
+            }
+            assertThat(agent.succeed(120, "verify", "--all")).contains("damaged or missing 0");
+            Files.writeString(volume.mountPoint().resolve("new"), "new");
+            assertThat(agent.succeed(120, "run", "--once", "--release-after", "0"))
+                    .doesNotContain("new history");
+            assertThat(dir.resolve("store/store"))
+                    .as("earlier agents can go on")
+                    .hasContent(mark);
+            agent.succeed(120, "prune", "--min-age", "0");
+            agent.succeed(120, "stage", "--all");
+            verifyContents(volume.mountPoint());
+            assertThat(volume.mountPoint().resolve("new")).hasContent("new");
+            restoreData(dir, "after");
+            volume.unmount();
+        }
+    }
+
+    private static void restoreData(Path dir, String name) throws Exception {
+        Path into = Files.createDirectory(dir.resolve(name));
+        Programs.scoutfs(
+                "archive",
+                "restore",
+                "--store",
+                dir.resolve("store").toString(),
+                "--path",
+                "/data",
+                "--into",
+                into.toString());
+        verifyContents(into);
     }
 
     /** The commands that printed what is stored beside the volume, in their order. */

@@ -73,7 +73,10 @@ final class Settling {
             return Verdict.ANYWAY;
         }
         Watch before = watches.get(ino);
-        if (before == null && (!recorded && Copier.isSmall(state) || watches.size() >= MAX_WAITING)) {
+        if (before == null && !recorded && Copier.isSmall(state)) {
+            return Verdict.ANYWAY;
+        }
+        if (before == null && watches.size() >= MAX_WAITING) {
             return Verdict.NOW;
         }
         long now = clock.nanoTime();

@@ -87,5 +87,6 @@ public record NewStore(long id, long fsid, boolean packs) {
             // some file systems have no modes; exposure() reports it
         }
         DirectoryStorage.prepare(root);
+        PrivateFiles.createDirectories(root.resolve(LargeName.PREFIX));
     }
 }

@@ -1,0 +1,165 @@
+package org.scoutfs.app.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive beside the straight path, with real mounts and commands. */
+@Tag("slow")
+class ArchiveTrustIT {
+    private static final int PORT = 23470;
+
+    @TempDir
+    private Path dir;
+
+    private TestVolume volume;
+    private ArchiveAgent agent;
+    private Path mount;
+
+    @BeforeEach
+    void mount() throws Exception {
+        Programs.require("cp");
+        volume = TestVolume.create(dir, PORT);
+        volume.mount("");
+        mount = volume.mountPoint();
+        agent = new ArchiveAgent(mount, dir);
+    }
+
+    @AfterEach
+    void unmount() throws IOException {
+        try (TestVolume _ = volume;
+                ArchiveAgent _ = agent) {
+            // closed
+        }
+    }
+
+    private String shell(String script) throws Exception {
+        return Programs.shell(120, "cd '" + mount + "' && " + script);
+    }
+
+    private Programs.Result restore(String path) throws Exception {
+        Path into = Files.createTempDirectory(dir, "back");
+        List<String> words = ArchiveAgent.command(Map.of());
+        words.addAll(List.of(
+                "archive", "restore", "--store", agent.store().toString(), "--path", path, "--into", into.toString()));
+        Programs.Result result = Programs.run(120, words);
+        return result.exitCode() == 0
+                ? new Programs.Result(0, Files.readString(into.resolve(path.substring(1))))
+                : result;
+    }
+
+    @Test
+    void aVolumeThatWentBackToSnapshotsGetsANewHistory() throws Exception {
+        shell("echo old > old");
+        agent.succeed(120, "run", "--once");
+        volume.unmount();
+        Programs.shell(
+                120,
+                "cd '%s' && cp --sparse=always meta.img meta.old && cp --sparse=always data.img data.old"
+                        .formatted(dir));
+        volume.mount("");
+        shell("echo abandoned > abandoned");
+        agent.succeed(120, "run", "--once");
+        volume.unmount();
+        Programs.shell(10, "cd '%s' && mv meta.old meta.img && mv data.old data.img".formatted(dir));
+        volume.mount("");
+        // until its seq has passed the store's position
+        shell("for i in $(seq 60); do echo new $i > new$i; sync new$i; done");
+        assertThat(agent.succeed(60, "status"))
+                .contains("history: the volume went back")
+                .doesNotContain("behind: 0");
+
+        assertThat(agent.succeed(120, "run", "--once")).contains("a new history begins");
+
+        assertThat(agent.succeed(120, "verify", "--all")).contains("verified 61 objects", "present version 0");
+        assertThat(restore("/new1")).isEqualTo(new Programs.Result(0, "new 1\n"));
+        assertThat(restore("/abandoned").exitCode()).isOne();
+        assertThat(Programs.scoutfs("archive", "log", "--store", agent.store().toString(), "/abandoned"))
+                .contains("  archived");
+    }
+
+    @Test
+    void aDamagedCatalogIsFoundAndWrittenAnew() throws Exception {
+        shell("for i in $(seq 300); do echo $i > f$i; done");
+        agent.succeed(120, "run", "--once");
+        try (Stream<Path> segments = Files.list(agent.store().resolve("catalog/segments"))) {
+            Path segment = segments.findFirst().orElseThrow();
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[200] ^= 1;
+            Files.write(segment, bytes);
+        }
+
+        Programs.Result found = agent.run(120, "verify", "--all", "--repair");
+        assertThat(found.exitCode()).isOne();
+        assertThat(found.output()).contains("the catalog is damaged");
+        assertThat(agent.succeed(60, "status")).contains("the latest state of the catalog is damaged");
+
+        agent.succeed(120, "run", "--once");
+        assertThat(restore("/f7")).isEqualTo(new Programs.Result(0, "7\n"));
+        assertThat(agent.succeed(60, "status")).doesNotContain("damaged");
+    }
+
+    @Test
+    void anOrderlyStopLeavesACurrentCatalog() throws Exception {
+        agent.start("--catalog-interval", "1h", "--interval", "1h");
+        await(() -> Files.exists(agent.store().resolve("catalog/states")));
+        shell("echo last > report");
+        agent.stop();
+        assertThat(restore("/report")).isEqualTo(new Programs.Result(0, "last\n"));
+    }
+
+    /** The index never shows the log, and no inode of the other name lives until it is opened. */
+    @Test
+    void filesThatNeverRestAreSaved() throws Exception {
+        Programs.require("python3");
+        String program = """
+            import os, sys, time
+            os.chdir(sys.argv[1])
+            with open("log", "w", buffering=1) as log:
+                while True:
+                    log.write("line\\n")
+                    with open("new", "w") as new:
+                        new.write("saved\\n")
+                    os.rename("new", "saved")
+                    time.sleep(0.005)
+            """;
+        Process busy = Programs.start(List.of(Programs.python(), "-c", program, mount.toString()));
+        try {
+            agent.start("--catalog-interval", "1s");
+            await(() -> restore("/saved").output().equals("saved\n")
+                    && restore("/log").output().startsWith("line\n"));
+        } finally {
+            busy.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void aHugeSparseFileIsASmallObjectAndAStoreOnTheVolumeIsRefused() throws Exception {
+        shell("printf x > huge && truncate -s 6T huge && echo later > later");
+        agent.succeed(120, "run", "--once", "--release-after", "0");
+        assertThat(agent.succeed(120, "verify", "--all")).contains("verified 2 objects", "present version 0");
+
+        Programs.Result refused = new ArchiveAgent(
+                        mount, mount.resolve("a/store").toString(), dir.resolve("log"), Map.of())
+                .run(60, "init");
+        assertThat(refused.output()).contains("is on the volume that it is to keep");
+        assertThat(mount.resolve("a")).doesNotExist();
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(condition);
+    }
+}

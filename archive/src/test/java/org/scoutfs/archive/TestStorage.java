@@ -1,0 +1,106 @@
+package org.scoutfs.archive;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+
+/** A directory that can act as a bucket with a cold class, refuse large objects, and fail at single ones. */
+public final class TestStorage {
+    /** Names of the objects whose restore was ordered. */
+    public final Set<String> ordered = ConcurrentHashMap.newKeySet();
+
+    /** Names of the objects of which contents were read, once for each request. */
+    public final List<String> reads = new CopyOnWriteArrayList<>();
+
+    public final ObjectStorage storage;
+
+    /** Which contents are cold. */
+    public volatile Predicate<String> cold = _ -> false;
+
+    public volatile Predicate<String> unreadable = _ -> false;
+    public volatile long maxBytes = Long.MAX_VALUE;
+    public volatile boolean durable = true;
+
+    private final DirectoryStorage directory;
+
+    public TestStorage(Path root) {
+        this.directory = new DirectoryStorage(root, 1);
+        this.storage = (ObjectStorage) Proxy.newProxyInstance(
+                ObjectStorage.class.getClassLoader(), new Class<?>[] {ObjectStorage.class}, (_, method, arguments) -> {
+                    try {
+                        return call(method, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    public ArchiveStore open() throws IOException {
+        return ArchiveStore.open(storage, 1);
+    }
+
+    private Object call(Method method, Object[] arguments) throws Exception {
+        if (arguments == null
+                || !(arguments[0] instanceof String name)
+                || ObjectStorage.CONTENTS.stream().noneMatch(name::startsWith)) {
+            return method.invoke(directory, arguments);
+        }
+        switch (method.getName()) {
+            case "read" -> {
+                if (cold.test(name)) {
+                    throw new ColdObjectException(name, 0, 0);
+                }
+                if (unreadable.test(name)) {
+                    throw new IOException("Input/output error");
+                }
+                reads.add(name);
+            }
+            case "orderRestore" -> ordered.add(name);
+            case "makeDurable" -> {
+                if (!durable) {
+                    throw new RejectedObjectException("it is only in a cache");
+                }
+            }
+            case "create" -> {
+                if ((long) arguments[1] > maxBytes) {
+                    throw new IOException("No space left on device");
+                }
+                return withChecksum(name, directory.create(name, 0));
+            }
+            case "info" -> {
+                ObjectStorage.Info info = directory.info(name);
+                return info == null
+                        ? null
+                        : new ObjectStorage.Info(
+                                name, info.bytes(), info.modifiedSeconds(), cold.test(name), checksum(name));
+            }
+            default -> {}
+        }
+        return method.invoke(directory, arguments);
+    }
+
+    private String checksum(String name) throws IOException {
+        return Integer.toHexString(Arrays.hashCode(directory.get(name)));
+    }
+
+    private Object withChecksum(String name, ObjectStorage.Upload upload) {
+        return Proxy.newProxyInstance(
+                ObjectStorage.class.getClassLoader(),
+                new Class<?>[] {ObjectStorage.Upload.class},
+                (_, method, arguments) ->
+                        method.getName().equals("checksum") ? checksum(name) : method.invoke(upload, arguments));
+    }
+}

@@ -5,6 +5,8 @@
 #   bench/store.sh [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --catalog-interval 0
 #
 #   BENCH_DIR   where volume and bucket lie, default: a new directory below TMPDIR or /tmp; 8 KiB for each file
+#   BENCH_MIB   also one file of so many MiB, default 0
+#   MINIO       the program of a MinIO server, to take the place of S3Proxy
 #   SCOUTFS     the command, default: ./scoutfs of this source tree
 #   BENCH_PORT  two ports on the loopback address from this one on, default 42870
 set -euo pipefail
@@ -14,7 +16,7 @@ scoutfs=${SCOUTFS:-$root/scoutfs}
 java=${JAVA25_HOME:-/usr/lib/jvm/temurin-25-jdk-amd64}/bin/java
 files=${1:-1000000}
 port=${BENCH_PORT:-42870}
-export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=bench
+export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=benchbench
 
 work=$(mktemp -d "${BENCH_DIR:-${TMPDIR:-/tmp}}/scoutfs-store.XXXXXX")
 server=
@@ -30,13 +32,18 @@ cat > "$work/s3.conf" << EOF
 s3proxy.endpoint=http://127.0.0.1:$((port + 1))
 s3proxy.authorization=aws-v2-or-v4
 s3proxy.identity=bench
-s3proxy.credential=bench
+s3proxy.credential=benchbench
 jclouds.provider=filesystem-nio2
 jclouds.identity=unused
 jclouds.credential=unused
 jclouds.filesystem.basedir=$work/objects
 EOF
-"$java" -jar "$root/app/target/s3proxy/s3proxy-jar-with-dependencies.jar" --properties "$work/s3.conf" > "$work/s3.log" 2>&1 &
+if [[ -n ${MINIO:-} ]]; then
+    MINIO_ROOT_USER=bench MINIO_ROOT_PASSWORD=benchbench MINIO_UPDATE=off MINIO_BROWSER=off \
+        "$MINIO" server --quiet --address "127.0.0.1:$((port + 1))" "$work/objects" > "$work/s3.log" 2>&1 &
+else
+    "$java" -jar "$root/app/target/s3proxy/s3proxy-jar-with-dependencies.jar" --properties "$work/s3.conf" > "$work/s3.log" 2>&1 &
+fi
 server=$!
 
 truncate -s 64G "$work/meta.img" "$work/data.img"
@@ -52,6 +59,10 @@ with tarfile.open(fileobj=sys.stdout.buffer, mode="w|") as tar:
         start = i * 4099 % ((1 << 20) - 4096)
         tar.addfile(file, io.BytesIO(i.to_bytes(8, "little") + contents[start:start + 4088]))
 EOF
+if ((${BENCH_MIB:-0} > 0)); then
+    head -c "${BENCH_MIB}M" /dev/urandom > "$work/mnt/large"
+fi
+sync -f "$work/mnt"
 
 store=(-p "$work/mnt" --store s3://bench/files --endpoint "http://127.0.0.1:$((port + 1))")
 "$scoutfs" archive init "${store[@]}"
@@ -71,4 +82,4 @@ done
 wait "$agent"
 ended=$(date +%s%N)
 tail -n 1 "$work/run.log"
-echo "$((files * 1000000000 / (ended - started))) files/s, $(find "$work/objects/bench" -type f | wc -l) objects, at most $((memory >> 10)) MiB of memory"
+echo "$((files * 1000000000 / (ended - started))) files/s in $(((ended - started) / 1000000)) ms, $(find "$work/objects/bench" -type f | wc -l) objects, at most $((memory >> 10)) MiB of memory"

@@ -2,12 +2,19 @@ package org.scoutfs.app.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {
-        return new StoreFacts("store", null, new ArchiveBacklog(1, files, 10 * files, 100, more)).backlogText(160);
+        return new StoreFacts(
+                        "store",
+                        new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
+                        new ArchiveBacklog(1, files, 10 * files, 100, more))
+                .backlogText(160);
     }
 
     @Test
@@ -20,5 +27,14 @@ class StoreFactsTest {
     void emptyFilesAtTheHeadOfALongBacklogDoNotHideIt() {
         assertThat(text(0, false)).isEqualTo("everything is archived");
         assertThat(text(0, true)).isEqualTo("many changed files are still to be looked at");
+    }
+
+    @Test
+    void aStoreWithDamageOrOfWhichNothingIsKnownIsNotCalledWhole() {
+        ArchiveBacklog none = new ArchiveBacklog(1, 0, 0, 0);
+        ArchiveProgress damaged =
+                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"));
+        assertThat(new StoreFacts("store", damaged, none).backlogText(160)).contains("not known to be whole");
+        assertThat(new StoreFacts("store", null, none).backlogText(160)).contains("not known to be whole");
     }
 }

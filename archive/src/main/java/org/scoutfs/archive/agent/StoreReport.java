@@ -82,7 +82,7 @@ final class StoreReport {
     private String head(boolean archives, StorePosition position) {
         return String.format(
                 Locale.ROOT,
-                "time %d\npid %d\nmount %s\narchives %s\nonce %s\nposition %s\nto_try_again %d\n%s %d\n",
+                "time %d\npid %d\nmount %s\narchives %s\nonce %s\nposition %s\nto_try_again %d\n%s %d\n%s %s\n",
                 clock.wallTime().seconds(),
                 ProcessHandle.current().pid(),
                 options.path(),
@@ -91,7 +91,9 @@ final class StoreReport {
                 Long.toUnsignedString(position.seq()),
                 position.left(),
                 AgentStatuses.KNOWS,
-                ArchiveStore.VERSION);
+                ArchiveStore.VERSION,
+                AgentStatuses.KEEPS_CATALOG,
+                work != null && options.catalogMs() > 0);
     }
 
     /** Objects that are being restored from cold storage; nothing if there are none. */

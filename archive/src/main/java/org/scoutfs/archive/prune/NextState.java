@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.LatestState;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
@@ -22,13 +23,14 @@ import org.scoutfs.fs.Modes;
  * no later state can name it then. Without an agent all may go, as long as none has started since. One thread.
  */
 final class NextState {
-    /** An agent that has published nothing about a copy for so long keeps no catalog. */
+    /** An agent that has published nothing about a copy for so long keeps no catalog, unless it says that it does. */
     private static final long MAX_DELAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private final ArchiveStore store;
     private final Catalog catalog;
     private final @Nullable LatestState latest;
     private final boolean besideAgent;
+    private final boolean keepsCatalog;
     private final int firstState;
     private final long now;
 
@@ -44,6 +46,9 @@ final class NextState {
         this.catalog = catalog;
         this.latest = latest;
         this.besideAgent = besideAgent;
+        this.keepsCatalog = besideAgent
+                && store.statuses().list().stream()
+                        .anyMatch(status -> "true".equals(status.values().get(AgentStatuses.KEEPS_CATALOG)));
         StoreHistory history = StoreHistory.read(store.storage());
         this.firstState = history == null ? 0 : history.firstState();
         this.now = now;
@@ -72,7 +77,7 @@ final class NextState {
         }
         LatestState base = base();
         long written = copy.object().modifiedSeconds();
-        boolean recent = now - written < MAX_DELAY_SECONDS;
+        boolean recent = keepsCatalog || now - written < MAX_DELAY_SECONDS;
         if (base == null) {
             // the first state of a history has old records, too
             return recent || latest != null;

@@ -90,7 +90,7 @@ final class CopyCheck {
             return known.object;
         }
         ObjectStorage.Info object = store.inspect(place);
-        store.storage().makeDurable(object.name());
+        store.makeDurable(object);
         last.put(store, new Inspected(object, clock.nanoTime()));
         return object;
     }

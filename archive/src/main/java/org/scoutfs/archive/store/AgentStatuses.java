@@ -15,6 +15,9 @@ public final class AgentStatuses {
     /** The line that names the latest version of stores that an agent knows. Earlier releases write none. */
     public static final String KNOWS = "store_version";
 
+    /** The line that says whether an agent adds states to the catalog when it archives. */
+    public static final String KEEPS_CATALOG = "keeps_catalog";
+
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 

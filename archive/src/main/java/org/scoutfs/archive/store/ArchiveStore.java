@@ -291,6 +291,15 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
+    /** As {@link ObjectStorage#makeDurable}, of what {@link #inspect} has found. */
+    public void makeDurable(ObjectStorage.Info object) throws IOException {
+        try {
+            storage.makeDurable(object.name());
+        } catch (IOException e) {
+            throw classify(location() + "/" + object.name(), e);
+        }
+    }
+
     private String where(Place place) {
         return location() + "/" + place.object();
     }

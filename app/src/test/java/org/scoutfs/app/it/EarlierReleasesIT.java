@@ -3,8 +3,10 @@ package org.scoutfs.app.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,49 @@ class EarlierReleasesIT {
             }
             volume.check();
         }
+    }
+
+    /** Agents of both releases take turns on a store of the earlier one, which refuses a new store. */
+    @Test
+    void anEarlierAgentGoesOnWithItsStoreAndRefusesANewOne() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            volume.mount("");
+            String script = """
+                earlier=$1 mount=$2
+                old() { command=$1; shift; "$earlier" archive "$command" -p "$mount" "$@"; }
+                echo "$4" > "$mount/$4"
+                [ -e "$3" ] || old init --packed --store "$3"
+                old run --once --release-after 0 --store "$3"
+                old verify --all --store "$3"
+                """;
+            ArchiveAgent present = ArchiveAgent.ofStore(volume.mountPoint(), dir);
+            List<String> old = List.of(
+                    "env",
+                    JAVA,
+                    "sh",
+                    "-ec",
+                    script,
+                    "-",
+                    earlier,
+                    volume.mountPoint().toString());
+            Programs.succeed(300, with(old, present.store().toString(), "first"));
+            Files.writeString(volume.mountPoint().resolve("second"), "second");
+            assertThat(present.succeed(120, "run", "--once", "--release-after", "0"))
+                    .doesNotContain("new history");
+            assertThat(Programs.succeed(300, with(old, present.store().toString(), "third")))
+                    .contains("verified 3 objects");
+            assertThat(present.succeed(120, "verify", "--all")).contains("verified 3 objects");
+
+            ArchiveAgent made = new ArchiveAgent(volume.mountPoint(), Files.createDirectory(dir.resolve("new")));
+            Programs.Result refused = Programs.run(300, with(old, made.store().toString(), "fourth"));
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.output()).contains("it is of version 4, use a newer scoutfs");
+            volume.unmount();
+        }
+    }
+
+    private static List<String> with(List<String> words, String... more) {
+        return Stream.concat(words.stream(), Stream.of(more)).toList();
     }
 
     /** Three mounts are upgraded one after the other, and go back. */

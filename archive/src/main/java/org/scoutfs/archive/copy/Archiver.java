@@ -194,6 +194,12 @@ public final class Archiver implements AutoCloseable {
             return false;
         }
         at.begunSeq = batch.getLast().seq();
+        long checksSeq = history.checksSeq();
+        new RecordCheck(volume, store)
+                .check(batch.stream()
+                        .filter(entry -> entry.seq() <= checksSeq)
+                        .map(SeqEntry::ino)
+                        .toList());
         if (archive(batch.stream().map(SeqEntry::ino).toList())) {
             at.done = batch.getLast();
         } else {

@@ -133,11 +133,14 @@ public final class History {
             }
             StorePosition from =
                     broken != null ? StorePosition.START : stored == null ? store.position() : resumed(store, stored);
+            // prune may have removed what the records of a snapshot name
+            long checksSeq = broken != null ? volume.stableSeq() : stored == null ? 0 : stored.checksSeq();
             position = from;
             write(
                     broken == null && stored != null ? stored.token() : null,
                     repair(volume),
-                    begins.subList(Math.max(0, begins.size() - KEPT_BEGINS), begins.size()));
+                    begins.subList(Math.max(0, begins.size() - KEPT_BEGINS), begins.size()),
+                    checksSeq);
             if (!from.equals(store.position())) {
                 store.savePosition(from);
             }
@@ -168,6 +171,11 @@ public final class History {
     /** States of the catalog with a lower number are of earlier histories. */
     public int firstState() throws IOException {
         return present().firstState();
+    }
+
+    /** The records of files whose last change has at most this seq may name objects that are gone. */
+    public long checksSeq() throws IOException {
+        return present().checksSeq();
     }
 
     /** As it was last saved. */
@@ -207,14 +215,15 @@ public final class History {
                 confirmed = null;
                 throw new IOException(store.location() + " no longer follows the history of this volume");
             }
-            write(stored.token(), own.repair(), own.begins());
+            write(stored.token(), own.repair(), own.begins(), own.checksSeq());
         } finally {
             lock.unlock();
         }
     }
 
     /** @param before the store's token if its history goes on: the volume keeps it, however often this call fails */
-    private void write(@Nullable String before, String repair, List<Integer> begins) throws FsException, IOException {
+    private void write(@Nullable String before, String repair, List<Integer> begins, long checksSeq)
+            throws FsException, IOException {
         String token = HexFormat.of().toHexDigits(host.random().nextLong());
         String tokens = Stream.concat(
                         Stream.of(token),
@@ -228,7 +237,7 @@ public final class History {
             root.setRecord(attribute(store), tokens);
         }
         volume.sync();
-        StoreHistory next = new StoreHistory(token, repair, begins, position);
+        StoreHistory next = new StoreHistory(token, repair, begins, checksSeq, position);
         next.write(store.storage());
         confirmed = next;
         confirmedNanos = host.clock().nanoTime();

@@ -22,21 +22,32 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * token HEX            random; the volume had it durably before this was written
  * repair TEXT          the volume's mark of its last repair, or "none"
  * begins N N ...       the numbers of the catalog's states with which the histories after the first begin
+ * checks SEQ           up to which seq the objects of records have to be checked; 0 for none
  * SEQ INO ...          the position when the volume got the token, as in the object "position"
  * crc32c HEX           of all lines before
  * </pre>
  */
-public record StoreHistory(String token, String repair, List<Integer> begins, StorePosition position) {
+public record StoreHistory(String token, String repair, List<Integer> begins, long checksSeq, StorePosition position) {
     /** Stands for an object that cannot be read. No volume has its token. */
     public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
 
     private static final String NAME = "history";
     private static final Pattern TEXT = Pattern.compile(
-            "(scoutfs-history 1\ntoken (\\S+)\nrepair (\\S+)\nbegins([ \\d]*)\n(.*\n))crc32c (\\p{XDigit}{8})\n",
+            "(scoutfs-history 1\n"
+                    + "token (\\S+)\n"
+                    + "repair (\\S+)\n"
+                    + "begins([ \\d]*)\n"
+                    + "checks (\\d{1,18})\n"
+                    + "(.*\n"
+                    + "))crc32c (\\p{XDigit}{8})\n",
             Pattern.DOTALL);
 
     public StoreHistory {
         begins = List.copyOf(begins);
+    }
+
+    public StoreHistory(String token, String repair, List<Integer> begins, StorePosition position) {
+        this(token, repair, begins, 0, position);
     }
 
     /** States of the catalog with a lower number are of earlier histories. */
@@ -57,19 +68,21 @@ public record StoreHistory(String token, String repair, List<Integer> begins, St
         } catch (NoSuchFileException e) {
             return null;
         }
-        if (!m.matches() || !checksum(m.group(1)).equals(m.group(6))) {
+        if (!m.matches() || !checksum(m.group(1)).equals(m.group(7))) {
             return DAMAGED;
         }
         List<Integer> begins = Arrays.stream(m.group(4).split(" ", -1))
                 .filter(word -> !word.isEmpty())
                 .map(Integer::valueOf)
                 .toList();
-        return new StoreHistory(m.group(2), m.group(3), begins, StorePosition.parse(m.group(5)));
+        return new StoreHistory(
+                m.group(2), m.group(3), begins, Long.parseLong(m.group(5)), StorePosition.parse(m.group(6)));
     }
 
     public void write(ObjectStorage storage) throws IOException {
         String lines = "scoutfs-history 1\ntoken " + token + "\nrepair " + repair + "\nbegins"
-                + begins.stream().map(number -> " " + number).collect(Collectors.joining()) + "\n" + position.text();
+                + begins.stream().map(number -> " " + number).collect(Collectors.joining()) + "\nchecks " + checksSeq
+                + "\n" + position.text();
         storage.put(NAME, (lines + "crc32c " + checksum(lines) + "\n").getBytes(US_ASCII));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -117,6 +119,36 @@ class HistoryTest {
         assertThat(History.position(f.volume, store)).isEqualTo(at(1));
         store.savePosition(at(2));
         begun("the volume went back to a snapshot, or was restored");
+    }
+
+    @Test
+    void copiesThatWerePrunedSinceASnapshotAreMadeAgainOrReported() throws Exception {
+        long released = f.released(bytes(1, 100));
+        long online = f.volume.create(bytes(2, 100));
+        long kept = f.volume.create(bytes(3, 2 << 20));
+        f.archiver().pass(false);
+        for (long ino : List.of(released, online)) {
+            Files.delete(TestStores.path(store, f.record(ino).place()));
+        }
+        ArchiveRecord before = f.record(kept);
+        goBackTo(Map.of());
+
+        History history = begun("the volume went back to a snapshot, or was restored");
+        new Archiver(
+                        f.volume,
+                        store,
+                        history,
+                        f.staging(),
+                        new CopyOptions(0, true, 1),
+                        new SameThread(),
+                        f.clock,
+                        f.log,
+                        () -> false)
+                .pass(false);
+
+        assertThat(TestStores.path(store, f.record(online).place())).exists();
+        assertThat(store.damage().inos()).containsExactly(released);
+        assertThat(f.record(kept)).isEqualTo(before);
     }
 
     @Test

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "archive",
         description = {
-            "Copy changed files of a volume into an archive, free their space, and bring them back when programs need"
+            "Copy changed files of a volume into an archive, free their space, and stage them when programs need"
                     + " them.",
             "A program that reads, writes or truncates such a file waits until its contents are back."
         },

@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
                     + " that differ and were kept."
         },
         description = {
-            "Make a lost volume anew from the store, or bring one file or directory back as it was.",
+            "Make a lost volume anew from the store, or restore one file or directory as it was.",
             "All files are there when the command ends, with their names and attributes. Their contents come from the"
                     + " store when they are read, so run an agent on the new mount."
         },
@@ -91,9 +91,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description =
-                    "Bring back only this file or directory, named from the root of the volume; / is all. What is in"
-                            + " the way and differs is kept and named.")
+            description = "Restore only this file or directory, named from the root of the volume; / is all. What is in"
+                    + " the way and differs is kept and named.")
     private @Nullable String path;
 
     @Option(names = "--into", paramLabel = "DIR", description = "With --path, make the copy in this directory.")
@@ -108,7 +107,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             description = "Give the new volume this quorum slot, as for mkfs. Default: the slots of the lost volume.")
     private List<String> slots = List.of();
 
-    @Option(names = "--stage", description = "Also bring back the contents of all files before the command ends.")
+    @Option(names = "--stage", description = "Also stage the contents of all files before the command ends.")
     private boolean stage;
 
     @Option(

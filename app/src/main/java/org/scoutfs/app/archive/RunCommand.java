@@ -28,13 +28,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         description = {
-            "Archive changed files, release files by policy, and bring contents back for programs that wait.",
+            "Archive changed files, release files by policy, and stage contents for programs that wait.",
             "Run one agent on every mount of the volume. One of them archives and releases; each serves the programs"
                     + " of its mount. An agent runs in the foreground until SIGTERM."
         },
         footer = {
             "",
-            "Spans of time: 90s, 15m, 12h, 30d. Without --release-after and --high-water nothing is released by"
+            "Spans of time: 90s, 1h30m, 30d, 2w. Without --release-after and --high-water nothing is released by"
                     + " itself.",
             "",
             "Examples:",
@@ -57,7 +57,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--release-after",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Release files that were not changed, archived or brought back for this time.")
+            description = "Release files that were not changed, archived or staged for this time.")
     private @Nullable Long releaseAfter;
 
     @Option(
@@ -79,7 +79,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "10m",
-            description = "With --high-water, keep files that were archived or brought back within this time. Default:"
+            description = "With --high-water, keep files that were archived or staged within this time. Default:"
                     + " ${DEFAULT-VALUE}.")
     private long keep;
 
@@ -92,7 +92,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                     + " a file that keeps changing is copied after six times its wait. Default: ${DEFAULT-VALUE}.")
     private long settle;
 
-    @Option(names = "--stage-only", description = "Only bring contents back for programs that wait.")
+    @Option(names = "--stage-only", description = "Only stage contents for programs that wait.")
     private boolean stageOnly;
 
     @Option(
@@ -117,7 +117,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--stages",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Bring so many files back at the same time, with 4 MiB of memory for each. Default:"
+            description = "Stage so many files at the same time, with 4 MiB of memory for each. Default:"
                     + " ${DEFAULT-VALUE}.")
     private int stages;
 
@@ -126,7 +126,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "5s",
-            description = "Look for changed files this often, and before each state of the catalog. Default:"
+            description = "Poll for changed files this often, and before each state of the catalog. Default:"
                     + " ${DEFAULT-VALUE}.")
     private long interval;
 
@@ -134,7 +134,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--poll-ms",
             paramLabel = "MS",
             defaultValue = "100",
-            description = "Look for waiting programs after so many milliseconds. Default: ${DEFAULT-VALUE}.")
+            description = "Poll for waiting programs after so many milliseconds. Default: ${DEFAULT-VALUE}.")
     private long pollMs;
 
     @Option(

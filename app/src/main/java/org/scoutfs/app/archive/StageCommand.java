@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stage",
         description = {
-            "Bring files back from the archive before programs need them.",
+            "Stage files from the archive before programs need them.",
             "No agent has to run for that. Cold copies are all ordered at once, and waited for. The exit code is 1 if"
                     + " the archive lacks a part of a file, or a file does not fit."
         },
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 public final class StageCommand extends FilesCommand {
     @Option(
             names = {"-a", "--all"},
-            description = "Bring back all files of the volume.")
+            description = "Stage all files of the volume.")
     private boolean all;
 
     @Option(

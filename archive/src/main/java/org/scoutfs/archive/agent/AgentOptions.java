@@ -10,7 +10,7 @@ import org.scoutfs.archive.release.ReleasePolicy;
  * @param once ends when all is done
  * @param dryRun says what it would do, and ends
  * @param copies files that are copied at the same time
- * @param stages files that come back at the same time
+ * @param stages files that are staged at the same time
  * @param intervalMs between two looks at what has changed
  * @param pollMs between two looks at who waits
  * @param catalogMs between two states of the catalog; 0 for none

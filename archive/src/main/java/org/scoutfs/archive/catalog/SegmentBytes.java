@@ -28,7 +28,7 @@ interface SegmentBytes {
 
             @Override
             public String remedy() {
-                return "bring it back from a copy of the store; until then, states of the catalog that need it cannot"
+                return "replace it from a copy of the store; until then, states of the catalog that need it cannot"
                         + " be read";
             }
 

@@ -55,7 +55,7 @@ final class StateText {
                 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")
                 || !text.startsWith(MARK + VERSION + "\n" + state.name() + "\n")) {
             throw new DamagedObjectException(
-                    "%s in %s is damaged: bring it back from a copy of the store, or remove it to do without this state"
+                    "%s in %s is damaged: replace it from a copy of the store; until then, this state cannot be read"
                             .formatted(state.name(), where));
         }
         List<Segment> segments = new ArrayList<>();

@@ -8,7 +8,7 @@ public enum ArchiveTrouble {
     STORE,
     /** Changed files cannot be read or recorded. */
     ARCHIVING,
-    /** Contents cannot be brought back for now; programs wait for them. */
+    /** Contents cannot be staged for now; programs wait for them. */
     STAGING,
     /** The archive does not have contents that were released; programs get EIO. */
     LOST,

@@ -21,7 +21,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Brings one file back, part by part, each verified before it is written. One thread at a time; {@link #want} by any.
+ * Stages one file, part by part, each verified before it is written. One thread at a time; {@link #want} by any.
  *
  * <p>It works in slices, so that a few large files do not keep all threads from the small ones.
  */
@@ -96,7 +96,7 @@ final class StageJob {
         wantedByte = offset;
     }
 
-    /** Why some of it cannot come back; null if all can. */
+    /** Why some of it cannot be staged; null if all can. */
     @Nullable
     String damage() {
         return damage;
@@ -199,7 +199,7 @@ final class StageJob {
         }
     }
 
-    /** Somebody has released it while it came back. */
+    /** It was released while it was staged. */
     private Outcome onceMore(VolumeFile.State state) throws FsException {
         plan = null;
         if (++rounds < ROUNDS_MAX) {
@@ -232,7 +232,7 @@ final class StageJob {
 
     /**
      * Offline blocks that held nothing but zeros, as those that fallocate gave ahead, become a hole. Not possible for
-     * files that are executed or protected from change, and where blocks were half brought back.
+     * files that are executed or protected from change, and where blocks were half staged.
      */
     private boolean punch(VolumeFile file, long from, long to) throws FsException, IOException {
         try {
@@ -252,7 +252,7 @@ final class StageJob {
         }
     }
 
-    /** One damaged part does not keep the others from coming back. */
+    /** One damaged part does not keep the others from being staged. */
     private void stagePart(
             VolumeFile file,
             OfflineContents released,

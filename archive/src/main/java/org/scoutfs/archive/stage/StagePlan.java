@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.volume.VolumeFile;
 
 /**
- * In which order the parts of one file come back: from the one that is waited for to the end, then those before it; and
- * whenever somebody waits for another one, from there on. Holds ranges of parts, since a file may have more of them
+ * In which order the parts of one file are staged: from the one that is waited for to the end, then those before it;
+ * and whenever somebody waits for another one, from there on. Holds ranges of parts, since a file may have more of them
  * than anything can count one by one. Not thread-safe.
  */
 final class StagePlan {

@@ -24,15 +24,16 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 
 /**
- * Serves who waits on one mount for offline contents. {@link #serve} by one thread; files come back on the threads of
- * an executor, each file by one of them. Waits that are not taken up for lack of room are there at the next look.
+ * Serves the programs that wait on one mount for offline contents. {@link #serve} by one thread; files are staged on
+ * the threads of an executor, each file by one of them. Waits that are not taken up for lack of room are there at the
+ * next look.
  */
 public final class Stager {
     private static final int BLOCK = 4096;
     private static final int LIMIT = 4096;
     private static final int JOBS_MAX = 4096;
     private static final long PAUSE_NANOS = 5_000_000_000L;
-    /** Between two looks whether an object has come back from cold storage, which takes minutes to hours. */
+    /** Between two polls whether an object was restored from cold storage, which takes minutes to hours. */
     private static final long COLD_NANOS = 30_000_000_000L;
 
     private final Volume volume;
@@ -63,7 +64,7 @@ public final class Stager {
         this.pausedUntilNanos = clock.nanoTime();
     }
 
-    /** Whether a file is coming back just now. */
+    /** Whether a file is being staged just now. */
     public boolean isStaging(long ino) {
         return jobs.containsKey(ino);
     }

@@ -21,7 +21,7 @@ import org.scoutfs.host.HostClock;
  *
  * @param fsid the volume that it belongs to
  * @param troubles what keeps its agents from their work, in their words
- * @param cold objects that come back from cold storage; null if there are none
+ * @param cold objects that are being restored from cold storage; null if there are none
  */
 public record ArchiveProgress(
         long fsid,

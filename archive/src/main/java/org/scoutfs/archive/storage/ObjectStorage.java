@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An {@link IOException} says that the storage does not work now, and in words for an administrator what to do.
  *       The same call may succeed later.
  *   <li>{@link java.nio.file.NoSuchFileException}: it works, and there is no such object. {@link ColdObjectException}:
- *       it has to be brought back first.
+ *       it has to be restored first.
  * </ul>
  */
 public interface ObjectStorage extends AutoCloseable {
@@ -140,7 +140,7 @@ public interface ObjectStorage extends AutoCloseable {
     /** Removes objects; those that are not there count as removed. */
     void delete(Collection<String> names) throws IOException;
 
-    /** Objects that have to be brought back before they can be read, and have been asked for; those of this process. */
+    /** Objects that have to be restored before they can be read, and were ordered; those of this process. */
     default List<ColdObjectException> awaited() {
         return List.of();
     }

@@ -113,7 +113,7 @@ final class EmbeddedFile implements VolumeFile {
             long at = offset + done;
             MemorySegment rest = bytes.asSlice(done);
             done += Attempt.to(
-                    "bring contents back into the file",
+                    "stage contents into the file",
                     () -> vfs.archiveFiles()
                             .stage(
                                     file,

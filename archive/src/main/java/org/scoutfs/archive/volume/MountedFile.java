@@ -92,7 +92,7 @@ final class MountedFile implements VolumeFile {
         for (long done = 0; done < bytes.byteSize(); ) {
             long at = done;
             int count = Attempt.to(
-                    "bring contents back into the file", () -> file.stage(version, offset + at, bytes.asSlice(at)));
+                    "stage contents into the file", () -> file.stage(version, offset + at, bytes.asSlice(at)));
             if (count <= 0 || (count % BLOCK != 0 && done + count < bytes.byteSize())) {
                 throw new FsException(Errno.EIO, "the mount staged " + count + " of " + bytes.byteSize() + " bytes");
             }

@@ -76,7 +76,7 @@ public interface VolumeFile extends AutoCloseable {
     /** Frees all blocks, also beyond the end. @throws FsException ESTALE if the file is not at this version */
     void release(long version) throws FsException;
 
-    /** Brings bytes back, invisibly. @throws FsException ESTALE if the file is not at this version */
+    /** Stages bytes, invisibly. @throws FsException ESTALE if the file is not at this version */
     void stage(long version, long offset, MemorySegment bytes) throws FsException;
 
     /**

@@ -50,7 +50,7 @@ class ChangedWhileOfflineIT {
         python(script, "create", changing);
         try (ArchiveAgent agent = new ArchiveAgent(changing, dir);
                 ArchiveAgent other = agent.onMount(reading)) {
-            archiveAndRelease(agent, changing, reading);
+            archiveAndRelease(agent, changing);
             agent.start("--stage-only");
             python(script, "change", changing);
             // The next agent knows nothing of these changes.
@@ -58,16 +58,14 @@ class ChangedWhileOfflineIT {
             python(script, "change-without-agent", changing);
             other.start("--stage-only");
             python(script, "compare", reading);
-            archiveAndRelease(agent, changing, reading);
+            archiveAndRelease(agent, changing);
             python(script, "compare", reading);
             other.stop();
             assertThat(agent.log() + other.log()).doesNotContain("cannot stage");
         }
     }
 
-    private static void archiveAndRelease(ArchiveAgent agent, Path mountPoint, Path other) throws Exception {
-        // The index of changes ends before the oldest open transaction of any mount.
-        Programs.succeed(SECONDS, List.of("sync", mountPoint.toString(), other.toString()));
+    private static void archiveAndRelease(ArchiveAgent agent, Path mountPoint) throws Exception {
         agent.succeed(SECONDS, "run", "--once");
         // fails for a file whose present version is not archived
         agent.succeed(SECONDS, "release", mountPoint.resolve("files").toString());

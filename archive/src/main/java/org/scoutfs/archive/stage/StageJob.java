@@ -351,12 +351,15 @@ final class StageJob {
                 }
                 return;
             } catch (FsException e) {
-                if (e.errno() != Errno.ESTALE || attempt == MAX_ATTEMPTS) {
+                // the mount compares the range with the size first: a file that has shrunk gives EINVAL
+                boolean changed = e.errno() == Errno.ESTALE
+                        || e.errno() == Errno.EINVAL && file.state().version() != current.version();
+                if (!changed || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
                 current = file.state();
                 if (sources.released(ino, file, current).version() != plannedVersion) {
-                    throw e;
+                    throw new FsException(Errno.ESTALE, "it has changed while it was staged", e);
                 }
             }
         }

@@ -231,6 +231,21 @@ class StagerTest {
     }
 
     @Test
+    void aFileThatShrinksWhileItIsStagedIsNotPutOff() throws Exception {
+        long ino = f.released(bytes(1, 50_000));
+        f.volume.meanwhile = (call, _) -> {
+            if (call == FakeVolume.Call.STAGE) {
+                f.volume.meanwhile = (_, _) -> {};
+                f.volume.write(ino, bytes(2, 100));
+            }
+        };
+        f.volume.somebodyReads(ino, 0);
+        f.stager().serve();
+        assertThat(f.log.get(AgentCount.STAGES_PUT_OFF)).isZero();
+        assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(2, 100));
+    }
+
+    @Test
     void aFileThatIsReleasedAgainAndAgainIsPutOff() throws Exception {
         long ino = f.released(bytes(1, 5000));
         f.volume.somebodyReads(ino, 0);

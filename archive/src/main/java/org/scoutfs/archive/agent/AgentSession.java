@@ -185,7 +185,8 @@ final class AgentSession implements AutoCloseable {
                     log.info(lastSummary);
                 }
             }
-            threads.pause(options.intervalMs(), () -> flushesAsked.get() != asked);
+            boolean behind = works.stream().anyMatch(work -> work.archiver().isBehind() && !work.isFailing());
+            threads.pause(behind ? 0 : options.intervalMs(), () -> flushesAsked.get() != asked);
         }
     }
 

@@ -41,6 +41,9 @@ public final class Archiver implements AutoCloseable {
     /** Until a file that has changed under its copy is checked again. */
     private static final long CHANGED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A pass begins no batch after so long: while changes keep coming, other stores need their turns. */
+    private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Volume volume;
     private final ArchiveStore store;
     private final History history;
@@ -60,6 +63,8 @@ public final class Archiver implements AutoCloseable {
 
     /** Null: go on from the saved position. */
     private @Nullable Cursor cursor;
+
+    private boolean behind;
 
     /** How far this is, which is ahead of the saved position while a pack is not complete. */
     private static final class Cursor {
@@ -132,6 +137,7 @@ public final class Archiver implements AutoCloseable {
         boolean done = false;
         try {
             Cursor at = cursor == null ? resume() : cursor;
+            long start = clock.nanoTime();
             boolean more;
             do {
                 large.collect(false, this::takeLarge);
@@ -142,7 +148,8 @@ public final class Archiver implements AutoCloseable {
                     recordPack();
                 }
                 save(at);
-            } while (more && !stop.getAsBoolean());
+            } while (more && !stop.getAsBoolean() && (options.once() || clock.nanoTime() - start < PASS_NANOS));
+            behind = more;
             large.collect(options.once(), this::takeLarge);
             if (options.once()) {
                 archive(due());
@@ -160,6 +167,11 @@ public final class Archiver implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    /** Whether the last pass has ended before the last change, so that the next one is due at once. */
+    public boolean isBehind() {
+        return behind && cursor != null;
     }
 
     private Cursor resume() {

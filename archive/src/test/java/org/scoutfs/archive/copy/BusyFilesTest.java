@@ -62,6 +62,24 @@ class BusyFilesTest {
     }
 
     @Test
+    void aPassEndsAlthoughChangesComeFasterThanCopies() throws Exception {
+        f.volume.create(bytes(1, 100));
+        f.volume.meanwhile = (call, _) -> {
+            if (call == FakeVolume.Call.READ && f.volume.inodes.size() < 100) {
+                f.clock.pass(2);
+                f.volume.create(bytes(2, 100));
+            }
+        };
+        pass(0);
+        assertThat(f.volume.inodes).hasSizeLessThan(10);
+        assertThat(archiver.isBehind()).isTrue();
+
+        f.volume.meanwhile = (_, _) -> {};
+        pass(0);
+        assertThat(archiver.isBehind()).isFalse();
+    }
+
+    @Test
     void aGrowingLogIsStoredSeldomButWithinTheStatedTime() throws Exception {
         byte[] log = bytes(1, 2 << 20);
         long ino = f.volume.create(log);

@@ -22,6 +22,9 @@ final class FileNeeds {
     /** For so long a repair may be about to record a second copy of the same version. */
     private static final long REPAIR_SECONDS = 3600;
 
+    /** For so long a copy of an earlier version may become an interim copy. An empty file gets no later one. */
+    private static final long INTERIM_SECONDS = 24 * 3600;
+
     private static final int GROUP = 1024;
 
     private final Volume volume;
@@ -96,7 +99,9 @@ final class FileNeeds {
             return Verdict.FOREIGN;
         }
         // its record or its interim record may be about to be set
-        if (!copy.isSupersededBy(record) && !copy.isSupersededBy(interim)) {
+        boolean present = copy.version() == state.version() && state.size() > 0;
+        boolean recordable = present || now - copy.object().modifiedSeconds() < INTERIM_SECONDS;
+        if (recordable && !copy.isSupersededBy(record) && !copy.isSupersededBy(interim)) {
             return Verdict.NEEDED;
         }
         if (record != null && record.version() == copy.version()) {

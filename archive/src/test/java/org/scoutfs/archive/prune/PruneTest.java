@@ -130,6 +130,21 @@ class PruneTest {
         assertThat(removed).containsExactly(0L, 0L);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aCopyThatWasNeverRecordedGoesAlthoughItsFileGetsNoLaterOne(int version) throws Exception {
+        make(version);
+        long ino = f.archived(100);
+        FakeVolume.Inode file = f.volume.inode(ino);
+        file.record = null;
+        file.moreRecords.clear();
+        f.volume.write(ino, new byte[0]);
+        f.publish();
+        assertThat(f.prune().objects()).isZero();
+        f.pass(DAY);
+        assertThat(f.prune().objects()).isOne();
+    }
+
     private Prune.Result pruneNow() {
         try {
             return f.prune();

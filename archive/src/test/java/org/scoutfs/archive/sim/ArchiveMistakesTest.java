@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,57 +32,94 @@ class ArchiveMistakesTest {
     /** Each with the first seed that finds it. If the simulation has changed since, the others are tried. */
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                leftOut(1, "a store through a mapping loses the offline blocks", "record/OfflineContents.of", "parse"),
-                leftOut(1, "a volume that went back to snapshots is not noticed", "record/History.begin", "whyBroken"),
+                leftOut(
+                        2,
+                        "a store through a mapping loses the offline blocks",
+                        "record/OfflineContents.of",
+                        "parse",
+                        "cannot be read|all files are in|something else released"),
+                leftOut(
+                        20,
+                        "a volume that went back to snapshots is not noticed",
+                        "record/History.begin",
+                        "whyBroken",
+                        "none of the trees|all files are in|everything is archived|is current"),
                 replaced(
-                        1,
+                        32,
                         "a restore guesses by number, version and size",
                         "restore/ContentsChoice.copies",
                         "of",
+                        "never had",
                         "sim/GuessedRecords"),
                 leftOut(
                         1,
                         "a file that changes before its record is set gets nothing",
                         "copy/FileArchiver.record",
-                        "setRecord"),
-                leftOut(1, "a file that is saved by rename gets nothing", "agent/CatalogWork.update", "saveBusyNames"),
+                        "setRecord",
+                        "busy files are saved"),
                 leftOut(
                         1,
+                        "a file that is saved by rename gets nothing",
+                        "agent/CatalogWork.update",
+                        "saveBusyNames",
+                        "busy files are saved"),
+                leftOut(
+                        2,
                         "a restore does not name the files that it leaves empty",
                         "restore/VolumeFromStore.fill",
-                        "list"),
-                leftOut(1, "verify does not read the catalog", "verify/Verifier.verifyAll", "verifyCatalog"),
-                leftOut(1, "release does not read the copy back", "release/Releaser.check", "requireSound"),
+                        "list",
+                        "as null and leaves it empty"),
+                leftOut(
+                        5,
+                        "verify does not read the catalog",
+                        "verify/Verifier.verifyAll",
+                        "verifyCatalog",
+                        "damaged copies and states"),
+                leftOut(
+                        1,
+                        "release does not read the copy back",
+                        "release/Releaser.check",
+                        "requireSound",
+                        "has a damaged copy"),
                 leftOut(
                         1,
                         "other users can read a store in a directory",
                         "agent/StoreReport.keepPrivate",
-                        "makePrivate"),
+                        "makePrivate",
+                        "has the permissions"),
                 leftOut(
-                        1,
+                        5,
                         "a dry run of prune counts the states that it would remove",
                         "catalog/CatalogPruner.removeStates",
-                        "addAll"),
+                        "addAll",
+                        "the dry run has announced"),
                 replaced(
-                        1,
+                        5,
                         "prune keeps what removed files in segments name",
                         "catalog/StateInodes.readAll",
                         "existing",
+                        "after prune",
                         "catalog/WithRemovedInodes"),
-                leftOut(1, "prune keeps a pack that it has written anew", "prune/Repacker.finish", "add"));
+                leftOut(
+                        5,
+                        "prune keeps a pack that it has written anew",
+                        "prune/Repacker.finish",
+                        "add",
+                        "after prune|larger"));
     }
 
-    private static Arguments leftOut(long seed, String name, String where, String call) {
-        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.LEFT_OUT), seed);
+    private static Arguments leftOut(long seed, String name, String where, String call, String finding) {
+        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.LEFT_OUT), finding, seed);
     }
 
-    private static Arguments replaced(long seed, String name, String where, String call, String by) {
-        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by), seed);
+    private static Arguments replaced(long seed, String name, String where, String call, String finding, String by) {
+        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by), finding, seed);
     }
 
+    /** @param finding a pattern: other findings do not show that this mistake is found */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    void isFound(Mistake mistake, long recorded) throws Exception {
+    void isFound(Mistake mistake, String finding, long recorded) throws Exception {
 
         MistakenEngine engine = new MistakenEngine(mistake, "org.scoutfs.archive.");
         engine.loadClass("org.scoutfs.archive."
@@ -100,7 +138,9 @@ class ArchiveMistakesTest {
             } catch (InvocationTargetException e) {
                 assertThat(e.getCause()).isInstanceOf(AssertionError.class);
                 System.out.printf("%s: %.300s%n", mistake, e.getCause().getMessage());
-                return;
+                if (Pattern.compile(finding).matcher(e.getCause().getMessage()).find()) {
+                    return;
+                }
             }
         }
         throw new AssertionError(mistake + ": nothing found");

@@ -54,6 +54,9 @@ class ArchiveSimulationTest {
                         Outcome.ownFrames(e.getMessage()), seed);
                 findings.add(e);
             }
+            if (seed % 100 == 0) {
+                System.out.println("up to seed " + seed + ": " + findings.size() + " findings");
+            }
         }
         System.out.printf(
                 "%d seeds from %d: %d findings, %d s of the clusters, trace %016x; seeds with each event: %s%n",

@@ -105,6 +105,18 @@ final class Commands {
                 });
     }
 
+    /** Has to keep a file whose bytes are not those of a copy. */
+    ProcessLife releaseDiffering(Node file) {
+        return start("release", ProcessLife.Role.RELEASE, world.stores, (process, volume, stores) -> {
+            Releaser releaser =
+                    new Releaser(volume, stores, _ -> false, process.host().clock(), process.log, () -> false, false);
+            world.require(
+                    releaser.release(file.ino, 0).outcome() != Releaser.Outcome.RELEASED,
+                    "%s is released, although its copy has other bytes",
+                    file);
+        });
+    }
+
     /** @param damaged gets how many copies and states are */
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, volume, stores) -> {

@@ -1,11 +1,14 @@
 package org.scoutfs.archive.sim;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.SharedDisk;
 import org.scoutfs.mount.Cluster;
 
 /** A host of the simulated cluster with its processes. */
@@ -37,7 +40,16 @@ final class Machine {
 
     /** For the simulation's own use. */
     Volume volume() {
-        return new EmbeddedVolume(node.host.by(node.clock), node.get(), cluster.meta::open);
+        return new EmbeddedVolume(node.host.by(node.clock), node.get(), this::openMetadata);
+    }
+
+    /** So that commits come while the catalog is read. */
+    private BlockDevice openMetadata() {
+        SharedDisk.Opened device = cluster.meta.open();
+        if (world.oneIn(2)) {
+            device.slow(node.clock, world.random.nextLong(MILLISECONDS.toNanos(5)));
+        }
+        return device;
     }
 
     @Override

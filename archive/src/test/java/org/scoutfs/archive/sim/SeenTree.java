@@ -36,6 +36,7 @@ final class SeenTree {
             int mode,
             int links,
             long size,
+            long onlineBlocks,
             Timespec mtime,
             SortedMap<String, String> xattrs,
             @Nullable String target,
@@ -77,6 +78,7 @@ final class SeenTree {
                         item.mode(),
                         item.nlink(),
                         item.size(),
+                        item.onlineBlocks(),
                         item.mtime(),
                         xattrs.tailMap("user."),
                         target,
@@ -99,7 +101,17 @@ final class SeenTree {
                 Modes.isRegular(found.mode()) && found.offlineBlocks() == 0 ? SparseBytes.read(vfs, ino) : null;
         paths.put(
                 path,
-                new Inode(ino, found.mode(), found.nlink(), found.size(), found.mtime(), xattrs, target, bytes, null));
+                new Inode(
+                        ino,
+                        found.mode(),
+                        found.nlink(),
+                        found.size(),
+                        found.onlineBlocks(),
+                        found.mtime(),
+                        xattrs,
+                        target,
+                        bytes,
+                        null));
         if (Modes.isDirectory(found.mode())) {
             for (byte[] name : names(vfs, ino)) {
                 long child = vfs.lookup(CALLER, ino, name).ino();

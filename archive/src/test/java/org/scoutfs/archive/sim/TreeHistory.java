@@ -123,6 +123,7 @@ final class TreeHistory {
     Set<Integer> survived(SeenTree seen, Span uncertain) {
         int moment = find(seen, uncertain, "the volume").last;
         Set<Integer> torn = new TreeSet<>();
+        KnownTree next = at(moment).copy();
         at(moment).paths().forEach((path, node) -> {
             if (node.isRegular()) {
                 // blocks are written in place
@@ -133,12 +134,17 @@ final class TreeHistory {
                                 withFormer(since).map(one -> one.bytes).toList())) {
                     throw new AssertionError(path + " has " + bytes + " after the power failure, not " + since);
                 }
-                if (since.size() > 1 || node.contents.mtime == null) {
+                SeenTree.Inode inode = seen.paths.get(path);
+                if (node.contents.mtime == null || since.size() > 1 && inode.onlineBlocks() > 0) {
                     torn.add(node.id);
+                    next.put(
+                            bytes == null
+                                    ? node
+                                    : node.withContents(new Contents(bytes, node.contents).at(inode.mtime())));
                 }
             }
         });
-        goOn(at(moment), seen);
+        goOn(next, seen);
         return torn;
     }
 

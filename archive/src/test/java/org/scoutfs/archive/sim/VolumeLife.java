@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +57,6 @@ final class VolumeLife implements AutoCloseable {
 
     void mount() throws Exception {
         cluster.mountAll(machines.stream().map(machine -> machine.node).toList());
-        for (Machine machine : machines) {
-            if (world.oneIn(3)) {
-                machine.node.slowMetadata(world.random.nextInt(500_000));
-            }
-        }
     }
 
     /** Lets time pass until a condition holds, at most so long; whether it holds. */
@@ -163,8 +160,31 @@ final class VolumeLife implements AutoCloseable {
     void recover(TreeHistory.Span uncertain) throws Exception {
         mount();
         Vfs vfs = machines.getFirst().node.vfs();
-        Set<Integer> torn = world.history.survived(cluster.call(() -> SeenTree.of(vfs)), uncertain);
-        cluster.run(() -> user.writeAgain(vfs, torn));
+        SeenTree seen = cluster.call(() -> SeenTree.of(vfs));
+        Set<Integer> torn = world.history.survived(seen, uncertain);
+        Set<Integer> again = new TreeSet<>();
+        for (Map.Entry<String, Node> path : world.history.now().paths().entrySet()) {
+            Node file = path.getValue();
+            if (torn.contains(file.id) && (seen.paths.get(path.getKey()).bytes() == null || differsFromCopy(file))) {
+                again.add(file.id);
+            }
+        }
+        cluster.run(() -> user.writeAgain(vfs, again));
+    }
+
+    /** Whether a file has other bytes than were archived at its version. It must not be released then. */
+    private boolean differsFromCopy(Node file) throws Exception {
+        Machine machine = machines.getFirst();
+        for (SimulatedStore store : world.stores) {
+            if (cluster.call(() ->
+                    isArchived(machine, file, store) && !file.contents.bytes.equals(store.read(record(file, store))))) {
+                world.note(file + " differs from its copy");
+                ProcessLife release = commands.releaseDiffering(file);
+                await("release ends", release::isEnded);
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -32,15 +32,14 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
     public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
 
     private static final String NAME = "history";
-    private static final Pattern TEXT = Pattern.compile(
-            "(scoutfs-history 1\n"
-                    + "token (\\S+)\n"
-                    + "repair (\\S+)\n"
-                    + "begins([ \\d]*)\n"
-                    + "checks (\\d{1,18})\n"
-                    + "(.*\n"
-                    + "))crc32c (\\p{XDigit}{8})\n",
-            Pattern.DOTALL);
+    private static final Pattern TEXT = Pattern.compile("""
+        (scoutfs-history 1
+        token (\\S+)
+        repair (\\S+)
+        begins([ \\d]*)
+        checks (\\d{1,18})
+        (.*\n))crc32c (\\p{XDigit}{8})
+        """, Pattern.DOTALL);
 
     public StoreHistory {
         begins = List.copyOf(begins);

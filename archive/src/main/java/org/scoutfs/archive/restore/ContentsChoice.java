@@ -85,7 +85,10 @@ public final class ContentsChoice {
      */
     Choice inspect(long ino, CatalogInode inode) {
         List<Copy> copies = copies(ino, inode);
-        boolean matters = copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
+        // The prune of one store keeps nothing for the states of another, whose own copy may be the one that is
+        // lacking.
+        boolean matters = copies.size() < stores.size()
+                || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
         for (Copy copy : copies) {
             if (unreadable.size() < MAX_UNREADABLE && isUnreadable(ino, copy, matters)) {
                 unreadable.add(new Key(copy));

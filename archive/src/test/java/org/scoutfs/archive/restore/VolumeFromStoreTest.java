@@ -110,6 +110,14 @@ class VolumeFromStoreTest {
     }
 
     @Test
+    void listsAFileWhoseOnlyCopyAnotherStoreHasPruned() throws Exception {
+        Files.delete(TestStores.path(two, states.create("/pruned", "text").archive(two)));
+        states.publish();
+        restore(states.stores);
+        assertThat(listed).containsExactly(entry("/pruned", Outcome.DAMAGED));
+    }
+
+    @Test
     void keepsOnlyRecordsOfTheChosenContents() throws Exception {
         Node both = states.create("/both", "same");
         both.archive(one);

@@ -44,7 +44,7 @@ final class Calm {
 
     void run() throws Exception {
         endFaults();
-        if (world.has(Feature.DAMAGE)) {
+        if (world.damaged) {
             repair();
         }
         awaitArchived();
@@ -230,10 +230,7 @@ final class Calm {
                     + (keeps && costs.released() == 0 ? 0 : largest + OBJECT_BYTES)
                     + costs.released() / 32;
             world.require(
-                    costs.fetched() <= mayFetch
-                            || world.has(Feature.DAMAGE)
-                            || world.has(Feature.BUSY_FILES)
-                            || refusesObjects(),
+                    costs.fetched() <= mayFetch || world.damaged || world.has(Feature.BUSY_FILES) || refusesObjects(),
                     "%d bytes were fetched from %s to release %d",
                     costs.fetched(),
                     store,
@@ -345,7 +342,7 @@ final class Calm {
         Machine machine = world.any(life.machines);
         files().forEach(file -> life.programs.readUnchanged(machine, file));
         life.await("all files are read", life.programs::areOver);
-        long allowed = world.has(Feature.DAMAGE) ? 3 * needed : needed;
+        long allowed = world.damaged ? 3 * needed : needed;
         world.require(
                 fetched() - before <= allowed, "recalls have fetched %d bytes, not %d", fetched() - before, allowed);
     }

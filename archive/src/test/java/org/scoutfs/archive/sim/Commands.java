@@ -48,7 +48,7 @@ final class Commands {
                 command.run(process, process.volume(), process.open(stores));
             } catch (IOException | FsException e) {
                 boolean releasedMeanwhile = e instanceof FsException fs && fs.errno() == Errno.EAGAIN;
-                boolean damage = e instanceof DamagedObjectException && world.has(Feature.DAMAGE);
+                boolean damage = e instanceof DamagedObjectException && world.damaged;
                 boolean otherHistory = name.equals("prune")
                         && e.getMessage().contains("is not pruned, since the volume went back")
                         && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));
@@ -61,9 +61,7 @@ final class Commands {
     }
 
     private boolean mayFindDamage(ProcessLife process) {
-        return process.hasMetFault
-                || world.events.containsKey(Event.COPY_DAMAGED)
-                || world.events.containsKey(Event.CATALOG_DAMAGED);
+        return process.hasMetFault || world.damaged;
     }
 
     ProcessLife stage() {

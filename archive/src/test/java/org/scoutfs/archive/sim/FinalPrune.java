@@ -36,8 +36,10 @@ final class FinalPrune {
                     life.commands.prune(store, new PruneOptions(minAge, minAge, true), result -> results[0] = result));
             life.await(
                     life.commands.prune(store, new PruneOptions(minAge, minAge, false), result -> results[1] = result));
+            // a dry run reads no contents, so it cannot know that a pack is too damaged to be written anew
+            boolean foundDamage = world.damaged && results[1].problems() > results[0].problems();
             world.require(
-                    results[0].equals(results[1]),
+                    results[0].equals(results[1]) || foundDamage,
                     "the dry run has announced %s, prune has done %s",
                     results[0],
                     results[1]);
@@ -90,10 +92,7 @@ final class FinalPrune {
         }
         contents(store).forEach((name, bytes) -> {
             // Neither a cold pack nor one with damage can be written anew.
-            boolean mayStay = !name.startsWith(PackWriter.PREFIX)
-                    || store.hasColdClass(name)
-                    || world.has(Feature.DAMAGE)
-                    || store.versioned;
+            boolean mayStay = !name.startsWith(PackWriter.PREFIX) || store.hasColdClass(name) || world.damaged;
             world.require(
                     living.containsKey(name) && (mayStay || bytes <= 2 * living.get(name) + 16 * OBJECT_BYTES),
                     "after prune %s has %s with %d bytes, of which %s are needed",

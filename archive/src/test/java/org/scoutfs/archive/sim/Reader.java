@@ -86,7 +86,7 @@ final class Reader {
     }
 
     static boolean isLost(World world, Machine machine, Node node) throws FsException {
-        if (!world.has(Feature.DAMAGE)) {
+        if (!world.damaged) {
             return false;
         }
         try (VolumeFile file = machine.volume().open(node.ino, Volume.Access.READ)) {

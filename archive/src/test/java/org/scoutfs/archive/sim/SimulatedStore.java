@@ -275,9 +275,14 @@ final class SimulatedStore {
         }
         copies.clear();
         damagedObjects.add(object);
-        damagedNanos.put(record.object(), world.nanos.getAsLong());
+        countAsDamaged(record);
         world.count(Event.COPY_DAMAGED);
         world.note(name + " " + record.place());
+    }
+
+    void countAsDamaged(ArchiveRecord record) {
+        damagedNanos.put(record.object(), world.nanos.getAsLong());
+        world.damaged = true;
     }
 
     private void flip(String object, long at) throws IOException {
@@ -314,6 +319,7 @@ final class SimulatedStore {
         String segment = world.any(segments(state));
         flip(segment, world.random.nextLong(objects.info(segment).bytes()));
         damagedSegments.add(segment);
+        world.damaged = true;
         world.count(Event.CATALOG_DAMAGED);
         world.note(name + " " + segment);
     }

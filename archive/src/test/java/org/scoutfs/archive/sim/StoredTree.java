@@ -3,8 +3,10 @@ package org.scoutfs.archive.sim;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -33,6 +35,9 @@ final class StoredTree {
     /** The latest copies of each regular file that is not empty, by its id. */
     private final Map<Integer, List<Copy>> copies = new HashMap<>();
 
+    /** Inodes whose only copies another store had, and has pruned. */
+    private final Set<Long> pruned = new HashSet<>();
+
     private record Copy(SimulatedStore store, ArchiveRecord record, boolean interim) {}
 
     /** @param stores that have contents for it */
@@ -47,7 +52,7 @@ final class StoredTree {
         for (Map.Entry<String, Node> path : then.paths().entrySet()) {
             Node node = path.getValue();
             if (node.isRegular() && node.contents.bytes.size > 0) {
-                copies.put(node.id, latest(seen.paths.get(path.getKey()), stores));
+                copies.put(node.id, latest(seen.paths.get(path.getKey()), store, stores));
                 check(node, stores);
             }
         }
@@ -78,13 +83,25 @@ final class StoredTree {
         return state == null || store.wasDamaged(state) ? null : new StoredTree(world, store, state, List.of(store));
     }
 
-    private static List<Copy> latest(SeenTree.Inode inode, List<SimulatedStore> stores) {
+    private List<Copy> latest(SeenTree.Inode inode, SimulatedStore own, List<SimulatedStore> stores)
+            throws IOException {
         List<Copy> all = new ArrayList<>();
         for (SimulatedStore store : stores) {
             all.add(new Copy(store, ArchiveRecord.of(inode.ino(), inode.stored(), store.direct()), false));
             all.add(new Copy(store, ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()), true));
         }
         all.removeIf(copy -> copy.record == null);
+        int gone = 0;
+        for (Copy copy : all) {
+            // prune keeps what the states of its own store need
+            if (copy.store != own && !copy.store.wasDamaged(copy.record) && copy.store.read(copy.record) == null) {
+                copy.store.countAsDamaged(copy.record);
+                gone++;
+            }
+        }
+        if (gone > 0 && gone == all.size()) {
+            pruned.add(inode.ino());
+        }
         long latest =
                 all.stream().mapToLong(copy -> copy.record.version()).max().orElse(0);
         return all.stream().filter(copy -> copy.record.version() == latest).toList();
@@ -232,6 +249,7 @@ final class StoredTree {
             sound |= !copy.store.seemsDamaged(copy.record);
         }
         String what = "a restore of %s, which has %s for %s, lists it as %s".formatted(name, latest, path, outcome);
+        world.require(outcome != null || !pruned.contains(node.ino), "%s, although it is gone", what);
         if (inode.size() == 0) {
             world.require(!sound && outcome == Outcome.UNFILLED, "%s and leaves it empty", what);
             world.count(Event.UNFILLED_FILE_LISTED);

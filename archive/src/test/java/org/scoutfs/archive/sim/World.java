@@ -32,6 +32,9 @@ final class World {
     /** Time of day that has passed without being simulated. */
     long skippedSeconds;
 
+    /** Whether any copy or segment has been damaged or lost. */
+    boolean damaged;
+
     /** Whether the present volume was made of a store. */
     boolean restored;
 

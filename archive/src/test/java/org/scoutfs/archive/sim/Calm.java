@@ -133,7 +133,10 @@ final class Calm {
 
     /** Whether a file cannot be archived. In the simulation. */
     private boolean isBad(Node file, SimulatedStore store) throws FsException {
-        return file.contents.bytes.size + OBJECT_BYTES > store.maxObjectBytes || Reader.isLost(world, first, file);
+        SparseBytes bytes = file.contents.bytes;
+        long objectBytes = OBJECT_BYTES + (bytes.size < RandomUser.HUGE_BYTES ? bytes.size : bytes.storedBytes());
+        return objectBytes > store.maxObjectBytes
+                || RandomUser.isOffline(first.node.vfs(), file) && Reader.isLost(world, first, file);
     }
 
     private void poll(String what, long nanos, Callable<Boolean> done) throws Exception {

@@ -11,7 +11,9 @@ import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Name;
+import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 
@@ -90,7 +92,9 @@ final class FinalPrune {
                     store.objectBytes(record) + OBJECT_BYTES,
                     Long::sum);
         }
-        contents(store).forEach((name, bytes) -> {
+        SortedMap<String, Long> left = contents(store);
+        left.keySet().removeAll(withCopiesOfUnarchivedFiles(world, life, store));
+        left.forEach((name, bytes) -> {
             // Neither a cold pack nor one with damage can be written anew.
             boolean mayStay = !name.startsWith(PackWriter.PREFIX) || store.hasColdClass(name) || world.damaged;
             world.require(
@@ -101,6 +105,30 @@ final class FinalPrune {
                     bytes,
                     living.get(name));
         });
+    }
+
+    /**
+     * A file that cannot be archived keeps the copies with its number and version: one may be all that is left of it.
+     */
+    private static Set<String> withCopiesOfUnarchivedFiles(World world, VolumeLife life, SimulatedStore store)
+            throws Exception {
+        Set<Long> inos = new HashSet<>();
+        for (Node file : world.history.now().files()) {
+            if (!life.cluster.call(() -> life.isArchived(life.machines.getFirst(), file, store))) {
+                inos.add(file.ino);
+            }
+        }
+        Set<String> objects = new HashSet<>();
+        for (String name : inos.isEmpty() ? Set.<String>of() : contents(store).keySet()) {
+            LargeName large = LargeName.parse(name);
+            if (large != null
+                    ? inos.contains(large.ino())
+                    : PackIndex.read(store.objects, store.objects.info(name)).stream()
+                            .anyMatch(place -> inos.contains(place.name().ino()))) {
+                objects.add(name);
+            }
+        }
+        return objects;
     }
 
     private static SortedMap<String, Long> contents(SimulatedStore store) throws IOException {

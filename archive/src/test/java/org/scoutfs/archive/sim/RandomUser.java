@@ -37,7 +37,7 @@ final class RandomUser {
     /** More than what shares an object of a packed store. */
     private static final long LARGE_BYTES = 1_060_000;
 
-    private static final long HUGE_BYTES = 1L << 40;
+    static final long HUGE_BYTES = 1L << 40;
 
     private final World world;
     private final Random random;
@@ -149,7 +149,7 @@ final class RandomUser {
         return history.now().node(made.id).contents.bytes.size;
     }
 
-    private static boolean isOffline(Vfs vfs, Node node) throws FsException {
+    static boolean isOffline(Vfs vfs, Node node) throws FsException {
         try {
             return vfs.lookup(CALLER, node.ino, bytes(".")).offlineBlocks() > 0;
         } finally {

@@ -54,6 +54,9 @@ final class WatchedVolume {
                             return null;
                         }
                         Object result = invoke(object, method, arguments);
+                        if (process.isKilled() && result instanceof VolumeFile file) {
+                            file.close();
+                        }
                         return result instanceof VolumeFile file
                                 ? watch(VolumeFile.class, file, (Long) arguments[0])
                                 : result;

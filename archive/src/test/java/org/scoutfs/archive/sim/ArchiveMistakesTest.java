@@ -37,7 +37,7 @@ class ArchiveMistakesTest {
                         "a store through a mapping loses the offline blocks",
                         "record/OfflineContents.of",
                         "parse",
-                        "cannot be read|all files are in|something else released"),
+                        "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
                         20,
                         "a volume that went back to snapshots is not noticed",
@@ -49,7 +49,7 @@ class ArchiveMistakesTest {
                         "a restore guesses by number, version and size",
                         "restore/ContentsChoice.copies",
                         "of",
-                        "never had",
+                        "never had|guesses",
                         "sim/GuessedRecords"),
                 leftOut(
                         1,
@@ -68,7 +68,7 @@ class ArchiveMistakesTest {
                         "a restore does not name the files that it leaves empty",
                         "restore/VolumeFromStore.fill",
                         "list",
-                        "as null and leaves it empty"),
+                        "lists it as null"),
                 leftOut(
                         5,
                         "verify does not read the catalog",

@@ -38,6 +38,9 @@ final class StoredTree {
     /** Inodes whose only copies another store had, and has pruned. */
     private final Set<Long> pruned = new HashSet<>();
 
+    /** All that its inodes have. */
+    private final Set<ArchiveRecord> records = new HashSet<>();
+
     private record Copy(SimulatedStore store, ArchiveRecord record, boolean interim) {}
 
     /** @param stores that have contents for it */
@@ -91,6 +94,7 @@ final class StoredTree {
             all.add(new Copy(store, ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()), true));
         }
         all.removeIf(copy -> copy.record == null);
+        all.forEach(copy -> records.add(copy.record));
         int gone = 0;
         for (Copy copy : all) {
             // prune keeps what the states of its own store need
@@ -181,6 +185,7 @@ final class StoredTree {
             for (ContentsChoice.Copy chosen :
                     choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
                 Copy copy = new Copy(store, chosen.record(), chosen.interim());
+                world.require(records.contains(copy.record), "a restore of %s guesses %s for %s", name, copy, node);
                 world.require(
                         contents(node, moments.first(), copy) != null,
                         "a restore of %s gives %s contents that it never had: %s",

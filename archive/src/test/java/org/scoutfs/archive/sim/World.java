@@ -1,5 +1,6 @@
 package org.scoutfs.archive.sim;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,7 @@ final class World {
     }
 
     /** Notes a finding without throwing: the code under test could catch that. */
+    @FormatMethod
     void require(boolean holds, String format, Object... arguments) {
         if (!holds) {
             found(new AssertionError(format.formatted(arguments)));

@@ -9,6 +9,7 @@ import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -151,11 +152,16 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
         try (Host host = Host.system()) {
-            List<ArchiveStore> stores = target.stores(host);
-            Agent agent = new Agent(stores, options, host, target.log(), path -> open(path, stores));
-            Signals.on("TERM", agent::stop);
-            Signals.on("INT", agent::stop);
-            return agent.run() ? 0 : Failures.FAILED;
+            AgentLog log = target.log();
+            AgentStart start = new AgentStart(
+                    target.stores(),
+                    host,
+                    log,
+                    (stores, all) -> new Agent(
+                            stores, all ? options : options.withoutReleases(), host, log, path -> open(path, stores)));
+            Signals.on("TERM", start::stop);
+            Signals.on("INT", start::stop);
+            return start.run(once || dryRun) ? 0 : Failures.FAILED;
         }
     }
 

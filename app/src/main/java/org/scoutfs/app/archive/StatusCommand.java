@@ -7,6 +7,7 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -58,15 +59,16 @@ public final class StatusCommand extends ListingCommand {
         }
     }
 
-    private static void show(Volume volume, ArchiveStore store, Output out) throws FsException, IOException {
-        out.row(present(volume, store));
+    private void show(Volume volume, ArchiveStore store, Output out) throws FsException, IOException {
+        out.row(present(volume, target.mountPath(), store));
         for (AgentStatuses.Status status : store.statuses().list()) {
             out.decoration("\n");
             out.row(agent(status));
         }
     }
 
-    private static NamedValues present(Volume volume, ArchiveStore store) throws FsException, IOException {
+    private static NamedValues present(Volume volume, String mountPath, ArchiveStore store)
+            throws FsException, IOException {
         StorePosition position = History.position(volume, store);
         int behind = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), LIMIT)
                 .next()
@@ -79,6 +81,13 @@ public final class StatusCommand extends ListingCommand {
                 .unsigned("to_try_again", position.left())
                 .unsigned("data_used_percent", volume.space().usedPercent())
                 .unsigned("waiting", waiting(volume));
+        if (!Ownership.isOwner(volume, store)) {
+            values.text(
+                    "lent",
+                    FormerOwners.is(volume, store)
+                            ? FormerOwners.text(mountPath, store)
+                            : "this volume only stages from it");
+        }
         String broken = Ownership.isOwner(volume, store) ? History.whyBroken(volume, store) : null;
         if (broken != null) {
             values.text("history", broken + "; the next agent begins a new one");

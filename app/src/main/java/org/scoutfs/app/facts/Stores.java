@@ -6,14 +6,18 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.common.Questions;
 import org.scoutfs.common.mounts.MountFacts;
@@ -39,6 +43,7 @@ public final class Stores {
     private final Questions<Optional<ArchiveProgress>> questions = new Questions<>();
     private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
     private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
+    private final Map<String, Answer<Map<Long, String>>> formerOwners = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
     private final AtomicBoolean started = new AtomicBoolean();
 
@@ -52,6 +57,10 @@ public final class Stores {
 
         ArchiveBacklog backlog(String store, Map<Long, String> mountPoints) throws FsException, IOException {
             return ArchiveBacklog.of(store, mountPoints);
+        }
+
+        Map<Long, String> formerOwners(String store, Map<Long, String> mountPoints) throws FsException, IOException {
+            return FormerOwners.of(store, mountPoints);
         }
 
         long nanos() {
@@ -98,8 +107,11 @@ public final class Stores {
             }
             if (isDue(backlogs.get(path))) {
                 // Apart from the others: these are asked of volumes, which may not answer.
-                (Storages.isBucket(path) ? ofBuckets : ofDirectories)
-                        .put("backlog of " + path, () -> keep(backlogs, path, () -> source.backlog(path, mountPoints)));
+                (Storages.isBucket(path) ? ofBuckets : ofDirectories).put("backlog of " + path, () -> {
+                    Optional<ArchiveProgress> _ =
+                            keep(formerOwners, path, () -> source.formerOwners(path, mountPoints));
+                    return keep(backlogs, path, () -> source.backlog(path, mountPoints));
+                });
             }
         }
         long deadline = Questions.deadline(started.getAndSet(true) ? patienceMs : patienceMs + source.startTimeoutMs());
@@ -113,7 +125,22 @@ public final class Stores {
                     : answers.getOrDefault(path, Optional.empty()).orElse(null);
             found.add(new StoreFacts(path, progress, recent(backlogs.get(path)), forbidden.getOrDefault(path, false)));
         }
-        return found;
+        return found.stream().map(store -> withFormerOwners(store, found)).toList();
+    }
+
+    /** A volume that has lost a store is archived no more, unless another one of the stores is its own. */
+    private StoreFacts withFormerOwners(StoreFacts store, List<StoreFacts> all) {
+        ArchiveProgress progress = store.progress();
+        Map<Long, String> former =
+                new TreeMap<>(Objects.requireNonNullElse(recent(formerOwners.get(store.path())), Map.of()));
+        all.stream().map(StoreFacts::progress).filter(Objects::nonNull).forEach(other -> former.remove(other.fsid()));
+        return progress == null || former.isEmpty()
+                ? store
+                : new StoreFacts(
+                        store.path(),
+                        progress.with(ArchiveTrouble.STORE, String.join("; ", former.values())),
+                        store.backlog(),
+                        store.forbidden());
     }
 
     private boolean isDue(@Nullable Answer<?> last) {

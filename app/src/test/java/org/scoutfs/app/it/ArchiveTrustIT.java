@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.store.ArchiveStore;
 
 /** The archive beside the straight path, with real mounts and commands. */
 @Tag("slow")
@@ -110,6 +111,50 @@ class ArchiveTrustIT {
         agent.succeed(120, "run", "--once");
         assertThat(restore("/f7")).isEqualTo(new Programs.Result(0, "7\n"));
         assertThat(agent.succeed(60, "status")).doesNotContain("damaged");
+    }
+
+    @Test
+    void aVolumeWhoseStoreWasTakenIsNotCalledArchived() throws Exception {
+        shell("echo one > one");
+        agent.succeed(120, "run", "--once");
+        try (ArchiveStore store = ArchiveStore.open(agent.store(), 1)) {
+            store.giveTo(~store.fsid());
+        }
+
+        Programs.Result once = agent.run(120, "run", "--once");
+        assertThat(once.exitCode()).isOne();
+        assertThat(once.output()).contains("is not archived into", "archive adopt");
+        List<String> status = ArchiveAgent.command(Map.of());
+        status.addAll(List.of("status", "--store", agent.store().toString()));
+        assertThat(Programs.run(120, status).output())
+                .contains("the volume at " + mount + " is not archived")
+                .doesNotContain("All is well");
+
+        agent.succeed(60, "adopt");
+        agent.succeed(120, "run", "--once");
+    }
+
+    @Test
+    void anAgentStartsWithOneOfTwoStoresAndReleasesOnlyWithBoth() throws Exception {
+        Path second = dir.resolve("second");
+        Programs.scoutfs("archive", "init", "-p", mount.toString(), "--store", second.toString());
+        shell("echo one > one");
+        agent.succeed(120, "run", "--once", "--store", second.toString(), "--release-after", "0");
+        Path away = Files.move(second, dir.resolve("away"));
+        shell("echo two > two && sync two");
+
+        agent.start("--store", second.toString(), "--release-after", "0", "--interval", "1s");
+        assertThat(shell("cat one")).isEqualTo("one\n");
+        await(() -> agent.succeed(60, "verify", mount.resolve("two").toString()).contains("verified 1 objects"));
+        assertThat(isOnline("two")).isTrue();
+
+        Files.move(away, second);
+        await(() -> !isOnline("two"));
+        agent.stop();
+    }
+
+    private boolean isOnline(String name) throws Exception {
+        return Programs.scoutfs("stat", mount.resolve(name).toString()).matches("(?s).*offline_blocks +0\\b.*");
     }
 
     @Test

@@ -27,4 +27,19 @@ public record AgentOptions(
         long intervalMs,
         long pollMs,
         long catalogMs,
-        long settleSeconds) {}
+        long settleSeconds) {
+    public AgentOptions withoutReleases() {
+        return new AgentOptions(
+                path,
+                ReleasePolicy.NEVER,
+                stageOnly,
+                once,
+                dryRun,
+                copies,
+                stages,
+                intervalMs,
+                pollMs,
+                catalogMs,
+                settleSeconds);
+    }
+}

@@ -19,6 +19,7 @@ import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.Failures;
@@ -60,7 +61,7 @@ final class AgentSession implements AutoCloseable {
     private final Workers copies;
     private final Workers stages;
     private final Stager stager;
-    private final String locations;
+    private final List<ArchiveStore> stores;
 
     /** Of the stores that this agent may archive into, by their ids: the agent with the first one releases, too. */
     private final List<StoreWork> works = new ArrayList<>();
@@ -90,7 +91,7 @@ final class AgentSession implements AutoCloseable {
         this.copiesStop = threads::isEnding;
         this.copies = threads.workers("archive-copy", options.copies());
         this.stages = threads.workers("archive-stage", options.stages());
-        this.locations = stores.stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
+        this.stores = stores;
         Staging staging = new Staging(volume, new Sources(volume, stores, false), clock, log, threads::isEnding);
         this.stager = new Stager(staging, stages);
         List<ArchiveStore> own = stores.stream()
@@ -137,9 +138,11 @@ final class AgentSession implements AutoCloseable {
             return true;
         }
         reports.forEach(StoreReport::keepPrivate);
+        boolean lostStore = reportLostStores();
         if (options.once()) {
-            return once();
+            return once() && !lostStore;
         }
+        String locations = stores.stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((works.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));
         threads.start("archive-wait", this::serveWaiting);
@@ -158,6 +161,18 @@ final class AgentSession implements AutoCloseable {
         reports.forEach(StoreReport::save);
         log.info("stopped: " + log.summary());
         return true;
+    }
+
+    /** @return whether this agent was to archive, and its volume has no store any more */
+    private boolean reportLostStores() throws FsException {
+        boolean lost = false;
+        for (ArchiveStore store : works.isEmpty() && !options.stageOnly() ? stores : List.<ArchiveStore>of()) {
+            if (FormerOwners.is(volume, store)) {
+                log.problem(FormerOwners.text(options.path(), store));
+                lost = true;
+            }
+        }
+        return lost;
     }
 
     private void archive() throws FsException, InterruptedException {

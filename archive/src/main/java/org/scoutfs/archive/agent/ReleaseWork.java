@@ -88,7 +88,12 @@ final class ReleaseWork {
             // all files were checked, and what is left may not go yet
             nextSpaceNanos = clock.nanoTime() + SCAN_NANOS;
         }
-        log.info("the data device was %d %% full, released %d of %d bytes down to %d %%"
-                .formatted(space.usedPercent(), freed, excess, policy.lowPercent()));
+        log.info("the data device was %d %% full, released %d of %d bytes down to %d %%%s"
+                .formatted(
+                        space.usedPercent(),
+                        freed,
+                        excess,
+                        policy.lowPercent(),
+                        freed < excess ? "; the other files are not archived yet, or within --keep" : ""));
     }
 }

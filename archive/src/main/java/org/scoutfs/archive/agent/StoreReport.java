@@ -61,8 +61,10 @@ final class StoreReport {
         try {
             boolean archives = work != null && work.isHeld();
             StorePosition own = work != null && archives ? work.history().position() : null;
-            String rest =
-                    cold() + catalog.get() + log.countLines() + log.troubles().lines();
+            String rest = cold()
+                    + catalog.get()
+                    + log.countLines()
+                    + log.troubles().lines(key -> key == store.id() || key == ~store.id());
             String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
                 store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);

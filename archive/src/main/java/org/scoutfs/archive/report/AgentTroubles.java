@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.scoutfs.error.Counted;
 
 /** What keeps an agent from its work now, each file or store with its reason: for {@code status}. All threads. */
@@ -71,11 +72,21 @@ public final class AgentTroubles {
     }
 
     /** {@code NAME text} lines: for each kind a summary, the count, and the first {@link #MAX_NAMED}. */
-    public synchronized String lines() {
+    public String lines() {
+        return lines(_ -> true);
+    }
+
+    /** As the other, for the status in one store: without the failures of other stores. */
+    public synchronized String lines(LongPredicate ofStore) {
         StringBuilder text = new StringBuilder();
-        now.forEach((trouble, files) -> {
+        now.forEach((trouble, all) -> {
             boolean stores = trouble == ArchiveTrouble.STORE;
-            String summary = summary(files.values().iterator().next(), files.size(), stores ? "store" : "file");
+            Map<Long, String> files = new LinkedHashMap<>(all);
+            files.keySet().removeIf(key -> stores && !ofStore.test(key));
+            if (files.isEmpty()) {
+                return;
+            }
+            String summary = summary(files.values().iterator().next(), files.size(), stores ? "failure" : "file");
             text.append(trouble.line()).append(' ').append(summary).append('\n');
             if (!stores) {
                 list(text, trouble.word(), files);

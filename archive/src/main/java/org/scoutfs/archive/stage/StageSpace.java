@@ -93,7 +93,7 @@ final class StageSpace {
         Volume.Space now = volume.space();
         return new FsException(
                 Errno.ENOSPC,
-                "staging needs %s, and of the %s that are free on the data device %s are left to writers: release other files"
+                "staging needs %s; the data device has %s free, less what was just staged, and %s are left to writers: release other files"
                         .formatted(
                                 ByteSizes.humanSpaced(bytes),
                                 ByteSizes.humanSpaced(now.freeBytes()),

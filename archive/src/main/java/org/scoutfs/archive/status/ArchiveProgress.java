@@ -65,6 +65,14 @@ public record ArchiveProgress(
         }
     }
 
+    /** With one more trouble, which goes before one of the same kind. */
+    public ArchiveProgress with(ArchiveTrouble trouble, String text) {
+        Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
+        all.putAll(troubles);
+        all.put(trouble, text);
+        return new ArchiveProgress(fsid, agent, all, cold);
+    }
+
     /** Who archives and releases. */
     public enum Agent {
         /** Some agent has the store's lock. */

@@ -7,6 +7,7 @@ public final class StoreGivenAwayException extends IOException {
     private static final long serialVersionUID = 1L;
 
     StoreGivenAwayException(String location, long fsid) {
-        super("%s belongs to the volume with fsid %016x now".formatted(location, fsid));
+        super("%s belongs to the volume with fsid %016x now; 'scoutfs archive adopt' gives it back"
+                .formatted(location, fsid));
     }
 }

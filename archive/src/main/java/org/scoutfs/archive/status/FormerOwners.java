@@ -1,0 +1,58 @@
+package org.scoutfs.archive.status;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/** Finds mounted volumes that expect to be archived into a store which belongs to another one. */
+public final class FormerOwners {
+    private FormerOwners() {}
+
+    /**
+     * Those among the volumes of this host.
+     *
+     * @param name a directory, or {@code s3://BUCKET/PREFIX}
+     * @param mountPoints by fsid
+     * @return by fsid, what to report
+     */
+    public static Map<Long, String> of(String name, Map<Long, String> mountPoints) throws FsException, IOException {
+        Map<Long, String> found = new TreeMap<>();
+        if (mountPoints.isEmpty()) {
+            return found;
+        }
+        try (Host host = Host.system();
+                ArchiveStore store = Storages.openControl(name, host)) {
+            for (Map.Entry<Long, String> mount : mountPoints.entrySet()) {
+                if (mount.getKey() != store.fsid()) {
+                    try (Volume volume = new MountedVolume(mount.getValue())) {
+                        if (is(volume, store)) {
+                            found.put(mount.getKey(), text(mount.getValue(), store));
+                        }
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Whether a volume has lost a store to a restore, or was restored and could not be given it. A drill is neither.
+     */
+    public static boolean is(Volume volume, ArchiveStore store) throws FsException {
+        return !Ownership.isOwner(volume, store) && Handover.mayAdopt(volume, store);
+    }
+
+    /** What that means, and what to do. */
+    public static String text(String mountPoint, ArchiveStore store) {
+        return "the volume at %s is not archived into %s, which belongs to the volume with fsid %016x: give it back with 'scoutfs archive adopt', or make a new store"
+                .formatted(mountPoint, store.location(), store.fsid());
+    }
+}

@@ -33,13 +33,13 @@ class ArchiveMistakesTest {
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 leftOut(
-                        2,
+                        4,
                         "a store through a mapping loses the offline blocks",
                         "record/OfflineContents.of",
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
-                        20,
+                        6,
                         "a volume that went back to snapshots is not noticed",
                         "record/History.begin",
                         "whyBroken",
@@ -64,7 +64,7 @@ class ArchiveMistakesTest {
                         "saveBusyNames",
                         "busy files are saved"),
                 leftOut(
-                        2,
+                        4,
                         "a restore does not name the files that it leaves empty",
                         "restore/VolumeFromStore.fill",
                         "list",
@@ -76,13 +76,13 @@ class ArchiveMistakesTest {
                         "verifyCatalog",
                         "damaged copies and states"),
                 leftOut(
-                        1,
+                        53,
                         "release does not read the copy back",
                         "release/Releaser.check",
                         "requireSound",
                         "has a damaged copy"),
                 leftOut(
-                        1,
+                        19,
                         "other users can read a store in a directory",
                         "agent/StoreReport.keepPrivate",
                         "makePrivate",
@@ -94,14 +94,14 @@ class ArchiveMistakesTest {
                         "addAll",
                         "the dry run has announced"),
                 replaced(
-                        5,
+                        9,
                         "prune keeps what removed files in segments name",
                         "catalog/StateInodes.readAll",
                         "existing",
                         "after prune",
                         "catalog/WithRemovedInodes"),
                 leftOut(
-                        5,
+                        9,
                         "prune keeps a pack that it has written anew",
                         "prune/Repacker.finish",
                         "add",

@@ -54,8 +54,8 @@ final class WatchedVolume {
                             return null;
                         }
                         Object result = invoke(object, method, arguments);
-                        if (process.isKilled() && result instanceof VolumeFile file) {
-                            file.close();
+                        if (process.isKilled() && result instanceof AutoCloseable opened) {
+                            opened.close();
                         }
                         return result instanceof VolumeFile file
                                 ? watch(VolumeFile.class, file, (Long) arguments[0])
@@ -87,7 +87,8 @@ final class WatchedVolume {
             } else if (store.read(record) != null) {
                 cold |= store.isCold(record.place().object());
                 store.releasedBytes += store.objectBytes(record);
-            } else if (online && !store.wasDamagedSince(record, openedNanos - CHECK_NANOS)) {
+            } else if (online
+                    && !store.wasDamagedSince(record, openedNanos - (store.coldAfterSeconds < 0 ? 0 : CHECK_NANOS))) {
                 unsound.add(store + " has a damaged copy " + record.place());
             }
         }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -65,7 +67,12 @@ class ArchiveSimulationTest {
             throw findings.getFirst();
         }
         if (ROUNDS >= 100) {
-            assertThat(seedsWith).containsOnlyKeys(Event.values());
+            Set<Event> expected = EnumSet.allOf(Event.class);
+            if (ROUNDS < 1000) {
+                // each is in one to three seeds of a hundred
+                expected.removeAll(List.of(Event.RELEASE_REFUSED, Event.VERSION_1, Event.RESTORE_FROM_SECOND_CATALOG));
+            }
+            assertThat(seedsWith.keySet()).containsAll(expected);
         }
     }
 }

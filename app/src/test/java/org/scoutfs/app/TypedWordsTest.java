@@ -39,7 +39,7 @@ class TypedWordsTest {
             Map.entry("ERRNO", "-5"),
             Map.entry("SECONDS", "30"),
             Map.entry("SECONDS.NANOSECONDS", "1700000000.000000005"),
-            Map.entry("TIME", "15m"),
+            Map.entry("TIME", "15h"),
             Map.entry("PERCENT", "80"),
             Map.entry("MS", "100"),
             Map.entry("N", "3"),

@@ -23,7 +23,7 @@ public final class EmptyWords {
     private static final String EMPTY = "\0";
     /** Labels of arguments that are names of files or places, or are looked at only much later. */
     private static final Set<String> NAMES =
-            Set.of("PATH", "DIR", "FILE", "STORE", "URL", "REGION", "PROFILE", "CLASS", "DAYS", "TIER");
+            Set.of("PATH", "DIR", "FILE", "STORE", "PLACE", "URL", "REGION", "PROFILE", "CLASS", "DAYS", "TIER");
 
     private EmptyWords() {}
 

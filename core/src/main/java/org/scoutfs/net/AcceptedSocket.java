@@ -174,7 +174,7 @@ final class AcceptedSocket {
             // As the reference does: it greets a stranger before it closes, and clients count on it.
             link.write(
                     response(frame, 0, Greeting.SIZE, WireError.NONE),
-                    answer(greeting, greeting.flags() & Greeting.FLAG_ACTIVITY));
+                    answer(greeting, greeting.flags() & Greeting.ADDITIONS));
             link.shut("rid " + Long.toHexString(greeting.rid()) + " has no association any more");
         }
         return peer;
@@ -185,8 +185,8 @@ final class AcceptedSocket {
         Association association = peer.association;
         link.write(
                 response(frame, association.recvSeq(), Greeting.SIZE, WireError.NONE),
-                answer(greeting, greeting.flags() & Greeting.FLAG_ACTIVITY));
-        association.setKnowsActivity(greeting.knowsActivity());
+                answer(greeting, greeting.flags() & Greeting.ADDITIONS));
+        association.setPeerFlags(greeting.flags());
         association.attach(link);
         link.watch(() -> association.probe(Command.OPEN_INO_MAP, PROBE));
         LOG.log(Level.INFO, "server accepted {0}", link);

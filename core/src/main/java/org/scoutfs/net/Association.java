@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
@@ -82,9 +83,12 @@ public final class Association {
     @GuardedBy("lock")
     private boolean farewellAnswered;
 
-    /** The other end takes {@link Command#ACTIVITY}; anything unknown would break the connection again and again. */
+    /**
+     * The flags of the other end's greeting. A command that it does not know would break the connection again and
+     * again.
+     */
     @GuardedBy("lock")
-    private boolean knowsActivity;
+    private long peerFlags;
 
     /** Null if this end has no successor. */
     @GuardedBy("lock")
@@ -230,7 +234,7 @@ public final class Association {
             if (ended != null) {
                 throw new FsException(ended, command + " not sent: " + ended.text());
             }
-            if (command == Command.ACTIVITY && !knowsActivity) {
+            if (!knows(command)) {
                 throw new FsException(Errno.EOPNOTSUPP, "the other end does not know " + command);
             }
             if (notes != null) {
@@ -298,11 +302,11 @@ public final class Association {
      *
      * @return whether it is another one
      */
-    boolean accept(long serverTerm, boolean withActivity) {
-        List<Outgoing> dropped;
+    boolean accept(long serverTerm, long serverFlags) {
+        List<Outgoing> dropped = new ArrayList<>();
         lock.lock();
         try {
-            knowsActivity = withActivity;
+            peerFlags = serverFlags;
             if (serverTerm == term) {
                 return false;
             }
@@ -312,7 +316,11 @@ public final class Association {
             term = serverTerm;
             recvSeq = 0;
             queue.dropResponses();
-            dropped = queue.takeRequests(Command.ACTIVITY);
+            for (Command command : Command.values()) {
+                if (command.greetingFlag() != 0) {
+                    dropped.addAll(queue.takeRequests(command));
+                }
+            }
         } finally {
             lock.unlock();
         }
@@ -331,10 +339,10 @@ public final class Association {
     }
 
     /** On a server: what the client has said. */
-    void setKnowsActivity(boolean known) {
+    void setPeerFlags(long flags) {
         lock.lock();
         try {
-            knowsActivity = known;
+            peerFlags = flags;
         } finally {
             lock.unlock();
         }
@@ -409,12 +417,17 @@ public final class Association {
 
     /** Whether the other end may send requests of this command. */
     private boolean mayAsk(Command command) {
-        if (command != Command.ACTIVITY) {
-            return handlers.handles(command);
+        return handlers.handles(command) && knows(command);
+    }
+
+    /** Whether the other end knows this command, by its last greeting. */
+    public boolean knows(Command command) {
+        if (command.greetingFlag() == 0) {
+            return true;
         }
         lock.lock();
         try {
-            return knowsActivity && handlers.handles(command);
+            return (peerFlags & command.greetingFlag()) != 0;
         } finally {
             lock.unlock();
         }

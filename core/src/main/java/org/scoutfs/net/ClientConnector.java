@@ -199,7 +199,9 @@ final class ClientConnector {
         NetHeader header = association.nextGreeting(Greeting.SIZE);
         link.write(
                 header,
-                greetings.next(lastTerm, network.isFarewellOutstanding()).toBytes());
+                greetings
+                        .next(lastTerm, network.isFarewellOutstanding(), network.hasFileLocks())
+                        .toBytes());
         Greeting answer;
         try {
             answer = awaitGreeting(link, header.id());
@@ -215,7 +217,7 @@ final class ClientConnector {
         watch.greeted(term);
         refusals = 0;
         refusal = null;
-        boolean newServer = association.accept(term, answer.knowsActivity());
+        boolean newServer = association.accept(term, answer.flags());
         association.attach(link);
         link.watch(() -> association.probe(Command.GET_VOLOPT, Payloads.EMPTY));
         LOG.log(Level.INFO, "client connected {0}", link);

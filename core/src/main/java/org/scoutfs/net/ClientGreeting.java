@@ -36,8 +36,9 @@ final class ClientGreeting {
     }
 
     /** @param lastTerm of the last server that answered, 0 if none has */
-    Greeting next(long lastTerm, boolean farewell) {
+    Greeting next(long lastTerm, boolean farewell, boolean fileLocks) {
         long flags = Greeting.FLAG_ACTIVITY
+                | (fileLocks ? Greeting.FLAG_FILE_LOCKS : 0)
                 | Greeting.FLAG_EXCLUSIVE
                 | (farewell ? Greeting.FLAG_FAREWELL : 0)
                 | (quorumMember ? Greeting.FLAG_QUORUM : 0);

@@ -74,6 +74,8 @@ public final class ClientNetwork implements AutoCloseable {
     @GuardedBy("lock")
     private @Nullable Thread thread;
 
+    private volatile boolean fileLocks;
+
     /**
      * @param rid of the mount, neither 0 nor all ones
      * @param quorumMember whether the mount has a quorum slot
@@ -114,6 +116,20 @@ public final class ClientNetwork implements AutoCloseable {
     public void resume(Conversation conversation) {
         inherited = new CountDownLatch(conversation.unanswered().size());
         association.resume(conversation, response -> inherited.countDown());
+    }
+
+    /** Greetings say that this mount takes part in file locks. Before {@link #start}. */
+    public void announceFileLocks() {
+        fileLocks = true;
+    }
+
+    boolean hasFileLocks() {
+        return fileLocks;
+    }
+
+    /** Whether the last server that has answered a greeting knows the command. */
+    public boolean serverKnows(Command command) {
+        return association.knows(command);
     }
 
     /** Returns when the requests of the predecessor are answered, or the mount is forced down. */

@@ -47,7 +47,11 @@ public enum Command {
      * Both ways, and only to who has said in a greeting that it knows it: {@link Greeting#FLAG_ACTIVITY}. The kernel
      * module does not.
      */
-    ACTIVITY(20, ActivityQuestion.SIZE, Command.VARIABLE, Wrong.REPORT, Wrong.REPORT);
+    ACTIVITY(20, ActivityQuestion.SIZE, Command.VARIABLE, Wrong.REPORT, Wrong.REPORT),
+    /** Both ways, with {@link Greeting#FLAG_FILE_LOCKS}: a {@link FileLockBatch}. */
+    FILE_LOCKS(21, Command.VARIABLE, 0, Wrong.CLOSE, Wrong.REPORT),
+    /** As ACTIVITY, with {@link Greeting#FLAG_FILE_LOCKS}: the file locks of a mount, and its waiters. */
+    FILE_LOCK_LIST(22, ActivityQuestion.SIZE, Command.VARIABLE, Wrong.REPORT, Wrong.REPORT);
 
     /** What a payload of impossible length means for the connection it came on. */
     private enum Wrong {
@@ -56,7 +60,7 @@ public enum Command {
     }
 
     /** Number of commands; values at and above it are impossible. */
-    public static final int COUNT = 21;
+    public static final int COUNT = 23;
 
     private static final int VARIABLE = -1;
     private static final Command[] BY_NUMBER = values();
@@ -83,19 +87,28 @@ public enum Command {
         this.wrongResponse = wrongResponse;
     }
 
-    /** @throws ArrayIndexOutOfBoundsException unless {@code number} is 0..20 */
+    /** @throws ArrayIndexOutOfBoundsException unless {@code number} is 0..22 */
     public static Command of(int number) {
         return BY_NUMBER[number];
     }
 
-    /** The value on the wire, 0..20. */
+    /** The value on the wire, 0..22. */
     public int number() {
         return number;
     }
 
+    /** The flag with which both greetings must have announced this command; 0 for those of the kernel module. */
+    public long greetingFlag() {
+        return switch (this) {
+            case ACTIVITY -> Greeting.FLAG_ACTIVITY;
+            case FILE_LOCKS, FILE_LOCK_LIST -> Greeting.FLAG_FILE_LOCKS;
+            default -> 0;
+        };
+    }
+
     /** Whether a request can have this payload length, bytes. */
     public boolean validRequestLength(int length) {
-        return length == requestLength;
+        return this == FILE_LOCKS ? FileLockBatch.isValidLength(length) : length == requestLength;
     }
 
     /**
@@ -103,7 +116,7 @@ public enum Command {
      */
     public boolean validResponse(byte[] payload) {
         if (responseLength == VARIABLE) {
-            return this == ACTIVITY ? ActivityPart.isValid(payload) : LockRecover.isValid(payload);
+            return this == LOCK_RECOVER ? LockRecover.isValid(payload) : ActivityPart.isValid(payload);
         }
         return payload.length == responseLength || this == COMMIT_LOG_TREES && payload.length == LogTrees.SIZE;
     }

@@ -14,8 +14,8 @@ import org.scoutfs.format.Le;
  *   8   8 fmt_vers      of the sender's volume
  *  16   8 server_term   request: of the last server that answered a greeting, 0 if none yet; response: of this server
  *  24   8 rid           of the client, both ways
- *  32   8 flags         bit 0 FAREWELL, bit 1 QUORUM, bit 32 ACTIVITY, bit 33 EXCLUSIVE; in the response 0, ACTIVITY, or EXCLUSIVE. Unknown bits
- *                       are ignored
+ *  32   8 flags         bit 0 FAREWELL, bit 1 QUORUM, bit 32 ACTIVITY, bit 33 EXCLUSIVE, bit 34 FILE_LOCKS; in the response the
+ *                       additions of the request, or EXCLUSIVE. Unknown bits are ignored
  * </pre>
  */
 public record Greeting(long fsid, long formatVersion, long serverTerm, long rid, long flags) {
@@ -32,6 +32,12 @@ public record Greeting(long fsid, long formatVersion, long serverTerm, long rid,
      * server's mount, which does not serve the client and closes the connection.
      */
     public static final long FLAG_EXCLUSIVE = 1L << 33;
+
+    /** The sender knows {@link Command#FILE_LOCKS} and {@link Command#FILE_LOCK_LIST}. */
+    public static final long FLAG_FILE_LOCKS = 1L << 34;
+
+    /** The flags that announce commands. A server repeats those that the client has set. */
+    public static final long ADDITIONS = FLAG_ACTIVITY | FLAG_FILE_LOCKS;
 
     /**
      * What a server of this project answers to a host that it does not serve, whatever that has said. No server answers

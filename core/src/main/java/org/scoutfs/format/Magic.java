@@ -9,6 +9,8 @@ public final class Magic {
     public static final int BLOOM = 0x31995604;
     public static final int SRCH_BLOCK = 0x897e4a7d;
     public static final int SRCH_PARENT = 0xb23a2a05;
+    /** An addition of this project: {@link SecretBlock}. */
+    public static final int SECRET = 0x6d1f52c7;
 
     private Magic() {}
 
@@ -22,6 +24,7 @@ public final class Magic {
             case BLOOM -> "bloom";
             case SRCH_BLOCK -> "srch block";
             case SRCH_PARENT -> "srch parent";
+            case SECRET -> "secret";
             default -> "0x%08x".formatted(magic);
         };
     }

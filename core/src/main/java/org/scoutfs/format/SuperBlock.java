@@ -12,7 +12,7 @@ import java.util.UUID;
  *  off len field
  *    0  32 header              seq counts super writes
  *   32   8 id                  zero
- *   40   8 fmt_vers            1 or 2
+ *   40   8 fmt_vers            1 or 2; bit 62: a secure volume
  *   48   8 flags               bit 0: metadata device
  *   56  16 uuid                in its normal byte order
  *   72   8 seq                 volume sequence counter
@@ -39,6 +39,9 @@ public final class SuperBlock {
     /** Set in the copy on the metadata device. */
     public static final long FLAG_META_DEVICE = 1;
 
+    /** In {@code fmt_vers}, because that makes programs that do not know secure volumes refuse them. */
+    private static final long SECURE = 1L << 62;
+
     private static final int ID = 32;
     private static final int FORMAT_VERSION = 40;
     static final int FLAGS = 48;
@@ -63,6 +66,7 @@ public final class SuperBlock {
     private BlockHeader header = BlockHeader.ZERO;
     private long id;
     private long formatVersion;
+    private boolean secure;
     private long flags;
     private UUID uuid = new UUID(0, 0);
     private long seq;
@@ -89,7 +93,9 @@ public final class SuperBlock {
         SuperBlock block = new SuperBlock();
         block.header = BlockHeader.read(seg, off);
         block.id = Le.u64(seg, off + ID);
-        block.formatVersion = Le.u64(seg, off + FORMAT_VERSION);
+        long version = Le.u64(seg, off + FORMAT_VERSION);
+        block.formatVersion = version & ~SECURE;
+        block.secure = (version & SECURE) != 0;
         block.flags = Le.u64(seg, off + FLAGS);
         block.uuid = new UUID(bigEndian(seg, off + UUID_BYTES), bigEndian(seg, off + UUID_BYTES + Long.BYTES));
         block.seq = Le.u64(seg, off + SEQ);
@@ -118,7 +124,7 @@ public final class SuperBlock {
     public void write(MemorySegment seg, long off) {
         header.write(seg, off);
         Le.put64(seg, off + ID, id);
-        Le.put64(seg, off + FORMAT_VERSION, formatVersion);
+        Le.put64(seg, off + FORMAT_VERSION, secure ? formatVersion | SECURE : formatVersion);
         Le.put64(seg, off + FLAGS, flags);
         Le.put64(seg, off + UUID_BYTES, Long.reverseBytes(uuid.getMostSignificantBits()));
         Le.put64(seg, off + UUID_BYTES + Long.BYTES, Long.reverseBytes(uuid.getLeastSignificantBits()));
@@ -158,6 +164,7 @@ public final class SuperBlock {
         copy.header = header;
         copy.id = id;
         copy.formatVersion = formatVersion;
+        copy.secure = secure;
         copy.flags = flags;
         copy.uuid = uuid;
         copy.seq = seq;
@@ -225,6 +232,18 @@ public final class SuperBlock {
 
     public void setFormatVersion(long value) {
         formatVersion = value;
+    }
+
+    /**
+     * Whether only hosts that know the volume's secret take part (spec/format/super-block.md#secure-volumes). Only the
+     * metadata device's copy says so.
+     */
+    public boolean isSecure() {
+        return secure;
+    }
+
+    public void setSecure(boolean value) {
+        secure = value;
     }
 
     /** Flags: {@link #FLAG_META_DEVICE}. */

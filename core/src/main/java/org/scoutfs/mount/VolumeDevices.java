@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.block.SecretCopies;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.DeviceException;
@@ -19,6 +20,7 @@ import org.scoutfs.format.Magic;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.SuperBlockCheck;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.format.VolumeSecret;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -26,8 +28,13 @@ import org.scoutfs.libc.NameText;
  * Closed by its owner.
  *
  * @param superBlock the metadata device's super block as found; stale as soon as a server runs
+ * @param secret null unless the volume is secure
  */
-record VolumeDevices(BlockDevice meta, BlockDevice data, SuperBlock superBlock) implements AutoCloseable {
+record VolumeDevices(
+        BlockDevice meta,
+        BlockDevice data,
+        SuperBlock superBlock,
+        @Nullable VolumeSecret secret) implements AutoCloseable {
 
     /**
      * Opens both devices for reading and writing, shared with other mounts but not with mkfs.
@@ -125,7 +132,11 @@ record VolumeDevices(BlockDevice meta, BlockDevice data, SuperBlock superBlock) 
                     "a super block of '" + meta.name() + "' or '" + data.name() + "' is damaged: " + slots.getFirst()
                             + "; write the right slots with 'scoutfs change-quorum-config'");
         }
-        return new VolumeDevices(meta, data, metaSuper);
+        return new VolumeDevices(
+                meta,
+                data,
+                metaSuper,
+                metaSuper.isSecure() ? SecretCopies.read(meta, metaSuper.fsid()).require() : null);
     }
 
     /** Before sizes are compared, which do not fit either when the wrong devices are given. */

@@ -19,6 +19,7 @@ module org.scoutfs.core {
     exports org.scoutfs.fs.quota;
     exports org.scoutfs.fs.xattr;
     exports org.scoutfs.host;
+    exports org.scoutfs.host.secure;
     exports org.scoutfs.image;
     exports org.scoutfs.item;
     exports org.scoutfs.ledger;

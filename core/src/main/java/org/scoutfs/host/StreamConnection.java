@@ -38,6 +38,11 @@ public interface StreamConnection extends AutoCloseable {
     /** Writes all parts one after the other; returns when the system has taken the last byte. */
     void write(byte[]... parts) throws IOException;
 
+    /** Of an accepted connection of a secure volume: whether the peer has answered its challenge. Does not wait. */
+    default boolean isAdmitted() {
+        return false;
+    }
+
     /** Whether small writes are sent at once (TCP_NODELAY). */
     void noDelay(boolean on) throws IOException;
 

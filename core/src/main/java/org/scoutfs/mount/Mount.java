@@ -18,10 +18,12 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.InetAddr;
+import org.scoutfs.format.VolumeSecret;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostTimer;
 import org.scoutfs.host.MountIdent;
 import org.scoutfs.host.Networks;
+import org.scoutfs.host.secure.SecureHost;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ConnectionStatus;
 import org.scoutfs.quorum.DeviceStalls;
@@ -213,15 +215,19 @@ public final class Mount implements AutoCloseable {
         }
     }
 
-    private Mount(Host machine, VolumeDevices devices, long rid, MountOptions options, Surroundings around) {
+    private Mount(Host machine, VolumeDevices devices, long rid, MountOptions options, Surroundings around)
+            throws FsException {
         Predicate<InetAddr> isLocalAddress = around.isLocalAddress();
         long fsid = devices.superBlock().fsid();
         this.ident = ident(fsid, rid);
         this.made = around.made();
-        Host host = machine.watchedBy(threadFailures, ident);
+        Counters counters = new Counters();
+        VolumeSecret secret = devices.secret();
+        Host watched = machine.watchedBy(threadFailures, ident);
+        Host host = secret == null ? watched : SecureHost.over(watched, secret, fsid, counters);
         this.openedNanos = host.clock().nanoTime();
         this.context = new MountContext(
-                host, options, new Counters(), new Triggers(), devices, rid, isLocalAddress, around.ledger());
+                host, options, counters, new Triggers(), devices, rid, isLocalAddress, around.ledger());
         this.fences = new FenceRequests(
                 host.clock(),
                 new LocalFencing(

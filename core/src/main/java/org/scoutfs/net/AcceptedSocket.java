@@ -16,6 +16,7 @@ import org.scoutfs.format.wire.Payloads;
 import org.scoutfs.format.wire.WireError;
 import org.scoutfs.host.Endpoint;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.HostNews;
 
 /**
  * The life of one socket that a server accepted: greeting, messages, end (spec/cluster/greeting.md#greeting). Run by
@@ -41,7 +42,8 @@ final class AcceptedSocket {
             ServerEvents events,
             ServerPeers peers,
             NetCounters counters,
-            Predicate<Endpoint> serves) {}
+            Predicate<Endpoint> serves,
+            HostNews strangers) {}
 
     private final Shared server;
     private final Link link;
@@ -80,8 +82,10 @@ final class AcceptedSocket {
                 peer.association.detach(link);
                 server.peers.release(link, peer, server.events);
             }
-            // who is not served comes again ten times a second, and was named
-            LOG.log(expected ? Level.DEBUG : Level.INFO, "server closing {0}: {1}", link, link.reason());
+            // A host that is not served comes again ten times a second, and was named. Strangers may come in floods.
+            boolean news = !expected
+                    && (peer != null || server.strangers.isNews(link.remote().ipv4()));
+            LOG.log(news ? Level.INFO : Level.DEBUG, "server closing {0}: {1}", link, link.reason());
         }
     }
 

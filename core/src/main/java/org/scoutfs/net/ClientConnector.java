@@ -13,6 +13,7 @@ import org.scoutfs.format.wire.Greeting;
 import org.scoutfs.format.wire.NetHeader;
 import org.scoutfs.format.wire.Payloads;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.SecretRefusedException;
 import org.scoutfs.host.StreamConnection;
 
 /**
@@ -141,6 +142,8 @@ final class ClientConnector {
             problem(Level.WARNING, "client disconnected from " + link.remote() + ": " + link.reason());
         } catch (NotServedException e) {
             notServed(link, e.isExclusive());
+        } catch (SecretRefusedException e) {
+            secretRefused(link, location.term(), e.reason());
         } catch (IOException e) {
             link.shut(String.valueOf(e.getMessage()));
             problem(Level.INFO, "client disconnected from " + link.remote() + ": " + link.reason());
@@ -158,6 +161,23 @@ final class ClientConnector {
                 : "the leader at " + link.remote() + " does not serve this host, "
                         + link.local().dotted()
                         + ": its mount option networks does not name it. Add it there, on all members of the quorum";
+        refused(link, what, exclusive);
+    }
+
+    /** Any process on the leader's port can say so. A mount that is up ends only if the device says that it is gone. */
+    private void secretRefused(Link link, long term, String reason) {
+        if (association.term() != 0) {
+            signs.unanswered(term);
+        }
+        refused(
+                link,
+                "this volume is secure, and the leader at " + link.remote() + " does not share its secret with this"
+                        + " host: " + reason + ". Check that both use the same metadata device, not a copy, and mount"
+                        + " again where the volume was mounted before its secret changed",
+                false);
+    }
+
+    private void refused(Link link, String what, boolean exclusive) {
         link.shut(what);
         problem(Level.WARNING, what);
         if (exclusive || ++refusals >= REFUSALS) {

@@ -72,6 +72,11 @@ final class Link {
         waitingSince = 0;
     }
 
+    /** As {@link StreamConnection#isAdmitted}. */
+    boolean isAdmitted() {
+        return connection.isAdmitted();
+    }
+
     /** Messages so far. */
     long received() {
         return received.get();

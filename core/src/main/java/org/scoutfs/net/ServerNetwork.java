@@ -22,6 +22,7 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.wire.Command;
 import org.scoutfs.host.Endpoint;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.HostNews;
 import org.scoutfs.host.StreamConnection;
 import org.scoutfs.host.StreamListener;
 import org.scoutfs.host.Uninterruptibly;
@@ -148,7 +149,16 @@ public final class ServerNetwork implements AutoCloseable {
      */
     public void start(long term, Map<Command, RequestHandler> handlers, ServerEvents events) {
         AcceptedSocket.Shared shared = new AcceptedSocket.Shared(
-                host, volume, term, keepaliveMs, Map.copyOf(handlers), events, peers, counters, serves);
+                host,
+                volume,
+                term,
+                keepaliveMs,
+                Map.copyOf(handlers),
+                events,
+                peers,
+                counters,
+                serves,
+                new HostNews(host.clock()));
         lock.lock();
         try {
             if (!closing) {
@@ -320,7 +330,7 @@ public final class ServerNetwork implements AutoCloseable {
             links.add(link);
             strangers.add(link);
             if (strangers.size() > MAX_STRANGERS) {
-                silent = strangers.iterator().next();
+                silent = leastAdvanced();
                 strangers.remove(silent);
             }
         } finally {
@@ -330,6 +340,17 @@ public final class ServerNetwork implements AutoCloseable {
             silent.shut("no greeting, and " + MAX_STRANGERS + " others have not greeted either");
         }
         return true;
+    }
+
+    /** The oldest, but not one in the TLS handshake: that takes long enough for a flood to overtake it. */
+    @GuardedBy("lock")
+    private Link leastAdvanced() {
+        int older = strangers.size() - 1;
+        return strangers.stream()
+                .limit(older)
+                .filter(link -> !link.isAdmitted())
+                .findFirst()
+                .orElseGet(() -> strangers.iterator().next());
     }
 
     private void remove(Link link) {

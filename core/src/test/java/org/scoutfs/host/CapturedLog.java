@@ -14,8 +14,13 @@ public final class CapturedLog extends Handler implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     public CapturedLog(String name) {
+        this(name, Level.WARNING);
+    }
+
+    /** From this level up. */
+    public CapturedLog(String name, Level level) {
         logger = Logger.getLogger(name);
-        logger.setLevel(Level.WARNING);
+        logger.setLevel(level);
         logger.addHandler(this);
     }
 

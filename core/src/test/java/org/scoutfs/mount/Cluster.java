@@ -1,11 +1,13 @@
 package org.scoutfs.mount;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.BlockCache;
 import org.scoutfs.block.CacheLimits;
 import org.scoutfs.block.MetaDevice;
+import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.block.SuperBlockFile;
 import org.scoutfs.btree.BtreeReader;
 import org.scoutfs.check.CheckReport;
@@ -31,6 +34,7 @@ import org.scoutfs.format.Key;
 import org.scoutfs.format.MkfsImage;
 import org.scoutfs.format.MkfsParameters;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.format.VolumeSecret;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.host.DriftingClock;
@@ -133,6 +137,13 @@ public final class Cluster implements AutoCloseable {
         data.open().flush();
         simulation = new Simulation(seed);
         simulation.net().delays(SHORTEST_DELAY_NANOS, LONGEST_DELAY_NANOS);
+    }
+
+    /** Gives the volume a new secret. Mounts that are up keep what they have read. */
+    public void makeSecure(long seed) throws IOException {
+        byte[] secret = new byte[VolumeSecret.BYTES];
+        new SplittableRandom(seed).nextBytes(secret);
+        SecureSwitch.on(meta.open(), new VolumeSecret(secret));
     }
 
     /** A machine that can mount the volume, one mount at a time. */

@@ -1,5 +1,6 @@
 package org.scoutfs.sim;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +63,12 @@ final class FailureRun {
         }
         this.power = new PowerSwitch(nodes, cluster.simulation.clock(), random.nextLong(), this::report);
         cluster.fenceAgent = power::fence;
+    }
+
+    /** Before {@link #outcome}. */
+    FailureRun secure() throws IOException {
+        cluster.makeSecure(plan.seed());
+        return this;
     }
 
     Outcome outcome() throws Exception {

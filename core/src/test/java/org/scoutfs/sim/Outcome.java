@@ -31,8 +31,11 @@ public record Outcome(
 
     /** @param log is told all that happens */
     static Outcome of(Plan plan, Consumer<String> log) throws Exception {
+        return of(new Run(plan, log));
+    }
+
+    static Outcome of(Run run) throws Exception {
         String finding = null;
-        Run run = new Run(plan, log);
         try {
             run.run();
         } catch (Finding e) {

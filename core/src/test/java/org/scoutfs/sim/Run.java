@@ -1,5 +1,6 @@
 package org.scoutfs.sim;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -55,6 +56,11 @@ final class Run implements AutoCloseable {
         this.faults = new Faults(cluster, nodes, daemons, crowd);
         this.programs = new Programs(Plan.groups(plan.mounts()), faults, this::tell);
         cluster.lasting = plan.restarts();
+    }
+
+    /** Before {@link #run}. */
+    void makeSecure() throws IOException {
+        cluster.makeSecure(plan.seed());
     }
 
     /** Changes that were made. */

@@ -16,7 +16,7 @@ public final class Simulator {
 
     private static final String HELP = """
         Usage: scoutfs sim [--seed N] [--seeds COUNT] [--mounts M] [--ops K] [--keep STEPS] [--verbose]
-                           [--restarts | --failures | --kernel VERSION]
+                           [--restarts | --failures | --kernel VERSION] [--secure]
         Tortures a simulated cluster, with the real engine on simulated disks, network and clock, and compares it with a model.
         The same seed does the same again. Needs a source tree; nothing outside of this process is touched.
 
@@ -29,6 +29,7 @@ public final class Simulator {
           --restarts     daemons hand their mounts over or are killed, and others follow them
           --failures     one host after the other is half broken, or all lose network or storage; the healthy ones must go
                          on in time. --mounts is the largest number of hosts then, 3 to 6, and --ops counts failures, default 3
+          --secure       on a secure volume; not with --kernel
           --kernel VERSION
                          5.4, 6.1, 6.18 or mixed: programs call a model of that Linux, above the real FUSE module, and no
                          host fails. Defaults are 3 hosts then, and 120 steps of programs
@@ -68,7 +69,18 @@ public final class Simulator {
         } else {
             simulator = new Simulator("./scoutfs sim", 4, 400, Plan::of);
         }
+        if (others.remove("--secure")) {
+            simulator = simulator.secure();
+        }
         System.exit(simulator.run(others.toArray(String[]::new)));
+    }
+
+    private Simulator secure() {
+        return new Simulator(
+                command + " --secure",
+                mounts,
+                ops,
+                (ofSeed, hosts, steps) -> new SecureScenario(maker.of(ofSeed, hosts, steps)));
     }
 
     /** @return the exit status */

@@ -36,6 +36,16 @@ class SimulatorTest {
         }
     }
 
+    /** With deaths of leaders and restarts of daemons. */
+    @Test
+    void aSecureClusterDoesTheSame() throws Exception {
+        long seed = Seeds.next("SimulatorTest");
+        Outcome outcome = new SecureScenario(Plan.withRestarts(seed, MOUNTS, CHANGES)).carryOut(Scenario.SILENT);
+        assertThat(outcome.finding())
+                .as("./scoutfs sim --restarts --secure --seed %d --mounts %d --ops %d", seed, MOUNTS, CHANGES)
+                .isNull();
+    }
+
     /** The host loses power while the threads of its killed daemon still run. */
     @Test
     @Tag("slow")

@@ -12,6 +12,7 @@ module org.scoutfs.core {
     exports org.scoutfs.counter;
     exports org.scoutfs.device;
     exports org.scoutfs.error;
+    exports org.scoutfs.filelock;
     exports org.scoutfs.format;
     exports org.scoutfs.format.wire;
     exports org.scoutfs.fs;

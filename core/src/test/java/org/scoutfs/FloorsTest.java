@@ -36,6 +36,7 @@ class FloorsTest {
             Map.entry("item", 9),
             Map.entry("trans", 8),
             Map.entry("lock", 7),
+            Map.entry("filelock", 7),
             Map.entry("client", 6),
             Map.entry("server", 5),
             Map.entry("image", 5),

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.LogMergeComplete;
 import org.scoutfs.format.LogMergeRequest;
 import org.scoutfs.format.LogTrees;
@@ -17,6 +18,7 @@ import org.scoutfs.format.wire.ActivityPart;
 import org.scoutfs.format.wire.ActivityQuestion;
 import org.scoutfs.format.wire.AllocInodes;
 import org.scoutfs.format.wire.Command;
+import org.scoutfs.format.wire.FileLockBatch;
 import org.scoutfs.format.wire.HealthProbe;
 import org.scoutfs.format.wire.LockMessage;
 import org.scoutfs.format.wire.LockRecover;
@@ -56,6 +58,7 @@ public final class ServerClient
     private final ClientNetwork network;
 
     private volatile @Nullable LockMessageHandler locks;
+    private volatile @Nullable FileLockHandler fileLocks;
     private volatile @Nullable OpenInodeBits openInodes;
     private volatile @Nullable Supplier<HealthProbe.Answer> health;
     private volatile Runnable probeWrites = () -> {};
@@ -101,13 +104,49 @@ public final class ServerClient
                 locator,
                 mountedClient,
                 Map.of(
-                        Command.SYNC_LOG_TREES, this::sync,
-                        Command.LOCK, this::invalidate,
-                        Command.LOCK_RECOVER, this::recover,
-                        Command.OPEN_INO_MAP, this::openMap,
-                        Command.ACTIVITY, this::report),
-                events,
+                        Command.SYNC_LOG_TREES,
+                        this::sync,
+                        Command.LOCK,
+                        this::invalidate,
+                        Command.LOCK_RECOVER,
+                        this::recover,
+                        Command.OPEN_INO_MAP,
+                        this::openMap,
+                        Command.ACTIVITY,
+                        this::report,
+                        Command.FILE_LOCKS,
+                        this::fileLockNotices),
+                withFileLocks(events),
                 counters);
+    }
+
+    private ClientEvents withFileLocks(ClientEvents events) {
+        return new ClientEvents() {
+            @Override
+            public void connected(InetAddr server, long term, boolean newServer) {
+                FileLockHandler handler = fileLocks;
+                if (handler != null) {
+                    handler.connected(term, network.serverKnows(Command.FILE_LOCKS));
+                }
+                events.connected(server, term, newServer);
+            }
+
+            @Override
+            public void disconnected() {
+                events.disconnected();
+            }
+
+            @Override
+            public void evicted(String reason) {
+                events.evicted(reason);
+            }
+        };
+    }
+
+    /** The mount takes part in file locks. Set before {@link #start}. */
+    public void setFileLocks(FileLockHandler handler) {
+        fileLocks = handler;
+        network.announceFileLocks();
     }
 
     /** What is done about messages of the lock server. Set before {@link #start}. */
@@ -348,6 +387,11 @@ public final class ServerClient
         network.send(Command.LOCK, request.toBytes(), response -> lockAnswered(request, response));
     }
 
+    /** As {@link org.scoutfs.net.NoticeQueue.Sender}. */
+    public void sendFileLocks(byte[] batch, Runnable answered) throws FsException {
+        network.send(Command.FILE_LOCKS, batch, _ -> answered.run());
+    }
+
     // ---- the end
 
     /**
@@ -439,6 +483,14 @@ public final class ServerClient
         List<LockMessage> entries =
                 handler == null ? List.of() : handler.recover(Payloads.key(request.payload()), LockRecover.MAX_LOCKS);
         request.reply(new LockRecover(entries).toBytes());
+    }
+
+    private void fileLockNotices(Request request) throws FsException {
+        FileLockHandler handler = fileLocks;
+        if (handler != null) {
+            handler.receive(FileLockBatch.of(request.payload()));
+        }
+        request.reply();
     }
 
     private void report(Request request) throws FsException {

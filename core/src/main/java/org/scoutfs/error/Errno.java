@@ -34,6 +34,7 @@ public enum Errno {
     ERANGE(34, "Numerical result out of range"),
     EDEADLK(35, "Resource deadlock avoided"),
     ENAMETOOLONG(36, "File name too long"),
+    ENOLCK(37, "No locks available"),
     ENOSYS(38, "Function not implemented"),
     ENOTEMPTY(39, "Directory not empty"),
     ELOOP(40, "Too many levels of symbolic links"),

@@ -15,7 +15,9 @@ public enum WaitCause {
     /** Another operation of this mount, on the same inode mostly. */
     OPERATION("another operation"),
     /** Other mounts, while the volume looks full, to give back what they have freed. */
-    SPACE("freed space");
+    SPACE("freed space"),
+    /** A lock of flock(2) or fcntl(2) that another program holds. */
+    FILE_LOCK("a file lock");
 
     private final String text;
 

@@ -24,9 +24,15 @@ import org.scoutfs.libc.NameText;
 @SuppressWarnings("EnumOrdinal") // the order is the format
 public final class Ledger {
     /** A release takes over from this version and from all before it. */
-    public static final long VERSION = 2;
+    public static final long VERSION = 3;
 
-    /** Of a new ledger, so that earlier releases can take over. Version 2: an exclusive mount that answers OPEN. */
+    /** Of an exclusive mount that answers OPEN. */
+    public static final long VERSION_OPEN = 2;
+
+    /** Of a mount whose daemon keeps the file locks. */
+    public static final long VERSION_FILE_LOCKS = 3;
+
+    /** Of a new ledger, so that earlier releases can take over. */
     private static final long FIRST_VERSION = 1;
 
     /** The largest page of any machine. */
@@ -102,7 +108,8 @@ public final class Ledger {
         CHANGES,
         REQUESTS,
         RINGS,
-        NOTIFICATIONS;
+        NOTIFICATIONS,
+        FILE_LOCKS;
 
         long offset() {
             return (ordinal() + 1) * AREA_BYTES;

@@ -3,6 +3,7 @@ package org.scoutfs.mount;
 import org.scoutfs.client.ServerClient;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.format.wire.Roots;
 import org.scoutfs.fs.FileSystem;
 import org.scoutfs.fs.FsContext;
@@ -38,6 +39,7 @@ final class FileParts {
             Storage storage,
             ServerClient client,
             LockClient locks,
+            FileLocks fileLocks,
             Transactions transactions,
             Runnable beforeStatfs,
             Runnable hurryMerge) {
@@ -72,6 +74,7 @@ final class FileParts {
                 new VolumeQuestions(
                         mount.fsid(), mount.rid(), client, storage.superBlock, storage.trees, transactions::isMetaLow),
                 new LocalArchiveQueries(fileSystem, quota, search));
+        vfs.setFileLocks(fileLocks);
     }
 
     private static SrchSearch.Roots searchRoots(ServerClient client) throws FsException {

@@ -67,7 +67,8 @@ final class Membership implements AutoCloseable {
                         () -> options.getInt(MountOption.LOG_MERGE_WAIT_TIMEOUT_MS),
                         guard("connections", "net_refused_host"),
                         () -> options.get(MountOption.SLOW_OPERATION_MS),
-                        sole),
+                        sole,
+                        () -> options.get(MountOption.MAX_FILE_LOCKS)),
                 new FenceRules(
                         () -> options.get(MountOption.QUORUM_HEARTBEAT_TIMEOUT_MS),
                         () -> options.get(MountOption.FENCE_SILENCE_TIMEOUT_MS),

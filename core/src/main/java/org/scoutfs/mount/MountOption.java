@@ -6,6 +6,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.NumberText;
 import org.scoutfs.quorum.DeviceHealth;
 import org.scoutfs.server.FenceRules;
+import org.scoutfs.server.ServerOptions;
 
 /**
  * Mount options that are numbers (spec/cluster/options-and-versions.md#mount-options,
@@ -19,6 +20,7 @@ public enum MountOption {
     INO_ALLOC_PER_LOCK(1024, 1, 1024, true, true, false),
     LOCK_IDLE_COUNT(10_000, 32, 100_000, false, true, false),
     LOG_MERGE_WAIT_TIMEOUT_MS(500, 100, 60_000, false, true, false),
+    MAX_FILE_LOCKS(ServerOptions.DEFAULT_MAX_FILE_LOCKS, 1_000, 100_000_000, false, true, false),
     ORPHAN_SCAN_DELAY_MS(10_000, 100, 60_000, true, true, false),
     QUORUM_HEARTBEAT_TIMEOUT_MS(10_000, 2_000, 60_000, false, true, false),
     SLOW_OPERATION_MS(3_000, 0, 86_400_000, false, true, false),

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.Scope;
 import org.scoutfs.host.Networks;
 
 /**
@@ -22,9 +23,9 @@ import org.scoutfs.host.Networks;
  * <p>Names and ranges are the reference's; besides them this implementation knows {@code meta_cache},
  * {@code item_cache} and {@code data_cache} (bytes of memory) {@code cache} (what the kernel may cache: none,
  * attributes, leased or full) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
- * (whose hosts may take part), {@code exclusive} (no other mount of the volume) {@code only_root} (no other user of the
- * mount), {@code norestart} and {@code restart_with_silent_data_loss} (what follows the death of a FUSE daemon).
- * {@code close_errors} is accepted and does nothing.
+ * (whose hosts may take part), {@code file_locks} (cluster or local), {@code exclusive} (no other mount of the volume)
+ * {@code only_root} (no other user of the mount), {@code norestart} and {@code restart_with_silent_data_loss} (what
+ * follows the death of a FUSE daemon). {@code close_errors} is accepted and does nothing.
  */
 public final class MountOptions {
     private static final Map<String, MountOption> BY_NAME = byName();
@@ -41,6 +42,7 @@ public final class MountOptions {
     private boolean restarts = true;
     private boolean restartsAfterLoss;
     private boolean closeErrors;
+    private Scope fileLocks = Scope.DEFAULT;
     private String kernelCache = "full";
     private String transport = "auto";
     private volatile Networks networks = Networks.ALL;
@@ -130,6 +132,14 @@ public final class MountOptions {
                 }
                 transport = choice;
             }
+            case "file_locks" -> {
+                String choice = value.toLowerCase(Locale.ROOT);
+                if (!Set.of("cluster", "local").contains(choice)) {
+                    throw new FsException(
+                            Errno.EINVAL, "mount option file_locks=" + value + " is not one of cluster, local");
+                }
+                fileLocks = choice.equals("local") ? Scope.LOCAL : Scope.CLUSTER;
+            }
             case "networks" -> networks = Networks.parse(value);
             default ->
                 throw new FsException(
@@ -195,6 +205,11 @@ public final class MountOptions {
     /** Whether the kernel lets only root use a FUSE mount, and looks at no permissions. */
     public boolean onlyRoot() {
         return onlyRoot;
+    }
+
+    /** Where the file locks of programs are to hold. */
+    public Scope fileLocks() {
+        return fileLocks;
     }
 
     /** Whether a FUSE mount gets a new daemon when its daemon dies. */
@@ -272,6 +287,7 @@ public final class MountOptions {
                                 "close_errors",
                                 "cache",
                                 "transport",
+                                "file_locks",
                                 "networks")
                         .contains(name);
     }
@@ -303,6 +319,7 @@ public final class MountOptions {
             case "restart_with_silent_data_loss" -> restartsAfterLoss;
             case "close_errors" -> closeErrors;
             case "cache" -> kernelCache.equals(other.kernelCache);
+            case "file_locks" -> (fileLocks == Scope.CLUSTER) == (other.fileLocks == Scope.CLUSTER);
             case "networks" -> networks.equals(other.networks);
             default -> transport.equals(other.transport);
         };
@@ -322,6 +339,9 @@ public final class MountOptions {
         words.put("metadev_path", metadev);
         if (exclusive) {
             words.put("exclusive", "");
+        }
+        if (fileLocks == Scope.CLUSTER) {
+            words.put("file_locks", "cluster");
         }
         if (onlyRoot) {
             words.put("only_root", "");

@@ -11,6 +11,7 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.format.Key;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.wire.LockMode;
@@ -42,6 +43,7 @@ final class MountParts {
     final Membership membership;
     final ServerClient client;
     final LockClient locks;
+    final FileLocks fileLocks;
     final Transactions transactions;
     final FileParts files;
     final SrchCompactWorker srchWorker;
@@ -75,6 +77,13 @@ final class MountParts {
             this.takeover = new TakeoverWatch(mount, storage.quorumBlocks, events);
             this.locks = new LockClient(client, host, counters, mount.options().getInt(MountOption.LOCK_IDLE_COUNT));
             this.lockNotes = ledger == null ? null : new LockNotes(locks, ledger);
+            this.fileLocks = new FileLocks(
+                    client::sendFileLocks,
+                    mount.options().fileLocks(),
+                    () -> mount.options().get(MountOption.MAX_FILE_LOCKS),
+                    ledger,
+                    host.clock(),
+                    counters);
             this.transactions = new Transactions(
                     new OwnLeader(mount.rid(), client, membership.server(), storage.blocks),
                     storage.blocks,
@@ -83,7 +92,14 @@ final class MountParts {
                     counters,
                     mount.triggers());
             this.files = new FileParts(
-                    mount, storage, client, locks, transactions, this::purgeLocksIfTriggered, this::hurryMerge);
+                    mount,
+                    storage,
+                    client,
+                    locks,
+                    fileLocks,
+                    transactions,
+                    this::purgeLocksIfTriggered,
+                    this::hurryMerge);
             this.srchWorker = new SrchCompactWorker(client, storage.blocks, host, counters, mount.triggers());
             this.mergeWorker = new LogMergeWorker(client, storage.blocks, host, counters, mount.triggers());
             connect();
@@ -128,6 +144,7 @@ final class MountParts {
             client.resume(conversation);
         }
         client.setLocks(lockNotes == null ? locks.messages() : lockNotes);
+        client.setFileLocks(fileLocks);
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setHealth(() -> storage.health.answer(client.unanswered() > 0));
         client.setProbeWrites(storage.health::probeWrites);
@@ -247,6 +264,7 @@ final class MountParts {
         departure.begin();
         transactions.leaving();
         client.setSyncLogTrees(() -> {});
+        fileLocks.shutdown();
         files.data.endWaits();
         files.fileSystem.stop();
         mergeWorker.close();
@@ -275,6 +293,7 @@ final class MountParts {
         storage.device.forceUnmount();
         // At once, whatever the rest takes: a change of memory alone would not notice.
         transactions.refuse();
+        fileLocks.shutdown();
         files.data.forceUnmount();
         storage.blocks.forceUnmount();
         membership.forceUnmount();

@@ -272,13 +272,13 @@ final class LockServer {
             for (ClusterLock at : contested) {
                 for (Held held : at.invalidated) {
                     if (at.isWantedByOtherThan(held.rid)) {
-                        demands.add(new Demand(held.rid, held, at.key));
+                        demands.add(Demand.of(held.rid, held, at.key));
                     }
                 }
                 for (Held held : at.granted) {
                     // Without an association it could not be asked.
                     if (!compatible(held, at.requested.getFirst()) && !peers.has(held.rid)) {
-                        demands.add(new Demand(held.rid, held, at.key));
+                        demands.add(Demand.of(held.rid, held, at.key));
                     }
                 }
             }

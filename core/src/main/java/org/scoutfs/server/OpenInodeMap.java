@@ -130,7 +130,7 @@ final class OpenInodeMap {
         List<Demand> demands = new ArrayList<>();
         lock.lock();
         try {
-            asked.forEach((id, query) -> query.targets.forEach(target -> demands.add(new Demand(target, id, null))));
+            asked.forEach((id, query) -> query.targets.forEach(target -> demands.add(Demand.of(target, id, null))));
         } finally {
             lock.unlock();
         }

@@ -1,6 +1,7 @@
 package org.scoutfs.server;
 
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import org.scoutfs.error.FsException;
 
 /**
@@ -17,6 +18,7 @@ final class Reclaim {
     private final ServerChanges changes;
     private final LockServer locks;
     private final OpenInodeMap openInodes;
+    private final LongConsumer freeFileLocks;
     private final LogTreesService logTrees;
     private final SrchService srch;
     private final LogMergeService logMerge;
@@ -28,6 +30,7 @@ final class Reclaim {
             ServerContext context,
             LockServer locks,
             OpenInodeMap openInodes,
+            LongConsumer freeFileLocks,
             LogTreesService logTrees,
             SrchService srch,
             LogMergeService logMerge,
@@ -35,6 +38,7 @@ final class Reclaim {
         this.changes = context.changes();
         this.locks = locks;
         this.openInodes = openInodes;
+        this.freeFileLocks = freeFileLocks;
         this.logTrees = logTrees;
         this.srch = srch;
         this.logMerge = logMerge;
@@ -47,6 +51,7 @@ final class Reclaim {
         try {
             LOG.log(System.Logger.Level.INFO, "reclaiming mount {0}", Long.toHexString(rid));
             locks.remove(rid);
+            freeFileLocks.accept(rid);
             takeBack(rid);
             // Only now: what it had in use may go once nothing of it is left.
             openInodes.remove(rid);
@@ -61,6 +66,7 @@ final class Reclaim {
         reclaiming.lock();
         try {
             locks.remove(rid);
+            freeFileLocks.accept(rid);
             openInodes.remove(rid);
             mounted.gone(rid);
         } finally {

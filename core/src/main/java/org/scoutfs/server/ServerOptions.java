@@ -15,15 +15,29 @@ import org.scoutfs.host.Endpoint;
  * @param serves whether a host is in the networks of the mount option networks
  * @param slowOperationMs mount option slow_operation_ms
  * @param sole null without the mount option exclusive
+ * @param maxFileLocks mount option max_file_locks
  */
 public record ServerOptions(
         IntSupplier keepaliveMs,
         IntSupplier logMergeWaitMs,
         Predicate<Endpoint> serves,
         LongSupplier slowOperationMs,
-        @Nullable SoleMount sole) {
+        @Nullable SoleMount sole,
+        LongSupplier maxFileLocks) {
+    public static final long DEFAULT_MAX_FILE_LOCKS = 500_000;
+
     /** The defaults, which do not change. */
     public static final ServerOptions DEFAULTS = new ServerOptions(() -> 24_000, () -> 500);
+
+    /** With the default limit of file locks. */
+    public ServerOptions(
+            IntSupplier keepaliveMs,
+            IntSupplier logMergeWaitMs,
+            Predicate<Endpoint> serves,
+            LongSupplier slowOperationMs,
+            @Nullable SoleMount sole) {
+        this(keepaliveMs, logMergeWaitMs, serves, slowOperationMs, sole, () -> DEFAULT_MAX_FILE_LOCKS);
+    }
 
     /** Of a mount that shares its volume. */
     public ServerOptions(

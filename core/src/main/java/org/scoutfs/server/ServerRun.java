@@ -28,6 +28,7 @@ import org.scoutfs.quorum.QuorumSlots;
  */
 final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ServerRun.class.getName());
+    private static final String FILE_LOCK_ENTRIES = "file_lock_leader_entries";
 
     private final ServerConfig config;
     private final Server server;
@@ -39,6 +40,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
     private final LockMoves moves;
     private final LockServer locks;
     private final OpenInodeMap openInodes;
+    private final FileLockServer fileLocks;
     private final LockRecovery lockRecovery;
     private final MountedClients mounted;
     private final Reclaim reclaim;
@@ -73,6 +75,13 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
         this.moves = new LockMoves(config.host().clock(), config.options().slowOperationMs());
         this.locks = new LockServer(peers, volume::nextSeq, recovery::inProgress, moves, config.counters());
         this.openInodes = new OpenInodeMap(peers, recovery::awaitsGreetings);
+        this.fileLocks = new FileLockServer(
+                term,
+                rid -> (payload, answered) -> network.send(rid, Command.FILE_LOCKS, payload, _ -> answered.run()),
+                recovery::awaitsGreetings,
+                config.options().maxFileLocks(),
+                config.host().clock(),
+                config.counters());
         this.lockRecovery = new LockRecovery(peers, recovery, locks, volume);
         this.mounted = new MountedClients(context, peers);
         SrchService srch = new SrchService(context, config.counters(), config.triggers());
@@ -80,7 +89,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
         LogTreesService logTrees =
                 new LogTreesService(context, srch, options, peers, config.counters(), config.triggers());
         LogMergeService logMerge = new LogMergeService(context, this::freeMergedTrees, config.counters());
-        this.reclaim = new Reclaim(context, locks, openInodes, logTrees, srch, logMerge, mounted);
+        this.reclaim = new Reclaim(context, locks, openInodes, fileLocks::remove, logTrees, srch, logMerge, mounted);
         int votesNeeded = QuorumSlots.votesNeeded(found.quorumConfig());
         this.watchdog = new Watchdog(config, votesNeeded, network, new Watched());
         this.farewells = new Farewells(
@@ -100,6 +109,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
                 new ResizeService(context, config.metaBytes(), config.dataBytes()),
                 locks,
                 openInodes,
+                fileLocks,
                 farewells,
                 new ActivityRelay(network, this::report),
                 farewellWorker::wake);
@@ -125,6 +135,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
         network.start(term, ServerRequests.handlers(services), this);
         watchdogWorker.wake();
         config.counters().gauge(LeaderReport.NO_MAJORITY, () -> watchdog.hasMajority() ? 0 : 1);
+        config.counters().gauge(FILE_LOCK_ENTRIES, fileLocks::entries);
         reclaimWorker.wake();
         freeingWorker.wake();
         if (config.options().sole() != null) {
@@ -175,11 +186,13 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
     @Override
     public void close() {
         config.counters().gauge(LeaderReport.NO_MAJORITY, () -> 0);
+        config.counters().gauge(FILE_LOCK_ENTRIES, () -> 0);
         watchdog.stop();
         watchdogWorker.close();
         farewellWorker.close();
         reclaimWorker.close();
         network.close();
+        fileLocks.close();
         freeingWorker.close();
         recovery.stop();
         commit.close();
@@ -256,6 +269,8 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
                         e.getMessage());
             }
         }
+        fileLocks.greeted(
+                rid, association.knows(Command.FILE_LOCKS), recovery.isPending(rid, RecoveryTracker.Step.GREETING));
         recovery.done(rid, RecoveryTracker.Step.GREETING);
     }
 
@@ -299,6 +314,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
 
     @Override
     public void greeted() throws FsException {
+        fileLocks.recovered();
         openInodes.recovered();
     }
 
@@ -315,6 +331,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
             network.evict(late.rid());
             if (commit.standstill().isOn()) {
                 // It can change nothing, and may have left long ago without being taken off the list.
+                fileLocks.remove(late.rid());
                 recovery.reclaimed(late.rid());
                 continue;
             }
@@ -388,13 +405,14 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
 
         @Override
         public boolean isRecoveryAwaited(long rid) {
-            return locks.hasWaiterOtherThan(rid) || openInodes.hasWaiter();
+            return locks.hasWaiterOtherThan(rid) || openInodes.hasWaiter() || fileLocks.hasWaiterOtherThan(rid);
         }
 
         @Override
         public List<Demand> demands() {
             List<Demand> demands = new ArrayList<>(locks.demands());
             demands.addAll(openInodes.demands());
+            demands.addAll(fileLocks.demands());
             return demands;
         }
 

@@ -11,6 +11,7 @@ record ServerServices(
         ResizeService resize,
         LockServer locks,
         OpenInodeMap openInodes,
+        FileLockServer fileLocks,
         Farewells farewells,
         ActivityRelay activity,
         Runnable farewellWanted) {}

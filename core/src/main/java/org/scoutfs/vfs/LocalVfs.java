@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.fs.AccessTimes;
 import org.scoutfs.fs.AttributeChanges;
@@ -41,6 +42,7 @@ public final class LocalVfs implements Vfs {
     private final SynchronousChanges synchronous;
     private final LocalNames names;
     private final LocalFiles files;
+    private volatile @Nullable FileLocks fileLocks;
     private volatile BooleanSupplier shownReadOnly = () -> false;
 
     /**
@@ -64,6 +66,16 @@ public final class LocalVfs implements Vfs {
         this.names = new LocalNames(fs, permissions, notices, synchronous);
         this.files = new LocalFiles(fs, permissions, notices);
         this.archiveFiles = new LocalArchiveFiles(this, fs, notices);
+    }
+
+    /** Before the mount is used. */
+    public void setFileLocks(FileLocks locks) {
+        fileLocks = locks;
+    }
+
+    @Override
+    public @Nullable FileLocks fileLocks() {
+        return fileLocks;
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fs.AccessTimes;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
@@ -308,6 +309,11 @@ public interface Vfs {
     /** What tools ask about the volume beyond that. */
     default VolumeDetails details() {
         return VolumeDetails.NONE;
+    }
+
+    /** The locks that programs take on files; null if they are left to the caller. */
+    default @Nullable FileLocks fileLocks() {
+        return null;
     }
 
     /** What archive agents do with contents; ENOTTY where there is no archive. */

@@ -85,7 +85,7 @@ final class ServerRig implements AutoCloseable {
         this.locks =
                 new LockServer(peers, volume::nextSeq, () -> false, new LockMoves(host.clock(), () -> 0), counters);
         this.openInodes = new OpenInodeMap(peers, () -> false);
-        this.reclaim = new Reclaim(context, locks, openInodes, logTrees, srch, logMerge, mounted);
+        this.reclaim = new Reclaim(context, locks, openInodes, _ -> {}, logTrees, srch, logMerge, mounted);
         for (LogTrees trees : context.items().allLogTrees()) {
             volume.raiseSeq(trees.maxItemSeq());
         }

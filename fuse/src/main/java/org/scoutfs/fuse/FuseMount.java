@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
+import org.scoutfs.filelock.Scope;
 import org.scoutfs.fuse.mount.DeviceMountedException;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.KernelMount;
@@ -164,7 +166,10 @@ public final class FuseMount implements AutoCloseable {
             Counters counters)
             throws IOException {
         try {
-            Negotiated negotiated = Negotiated.with(kernel, options, ledger);
+            FileLocks locks = vfs.fileLocks();
+            // With no other mount the kernel's own locks are right, and cost nothing.
+            boolean keepsLocks = locks != null && locks.scope() == Scope.CLUSTER && !options.exclusive();
+            Negotiated negotiated = Negotiated.with(kernel, options, keepsLocks, ledger);
             LOG.log(
                     System.Logger.Level.INFO,
                     "{0} mounted on {1}: FUSE 7.{2}, flags {3}, caching {4}, transport {5}",
@@ -316,7 +321,11 @@ public final class FuseMount implements AutoCloseable {
         for (Parked request : parts.parked.all()) {
             InFlight.View view = request.view;
             waits.add(new Wait(
-                    Opcode.name(view.opcode()), view.node(), view.pid(), now - request.since, WaitCause.ARCHIVE));
+                    Opcode.name(view.opcode()),
+                    view.node(),
+                    view.pid(),
+                    now - request.since,
+                    Parked.cause(view.opcode())));
         }
         return waits;
     }

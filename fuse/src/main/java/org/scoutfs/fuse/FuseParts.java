@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroups;
 import org.scoutfs.fuse.caller.CallerState;
@@ -116,6 +117,10 @@ final class FuseParts {
                 () -> allReaders().stream().filter(Reader::isWaiting).count());
         UNUSED_COUNTERS.forEach(counters::get);
         connect(vfs);
+        FileLocks locks = vfs.fileLocks();
+        if (locks != null && !terms.sendsLocks()) {
+            locks.makeLocal();
+        }
     }
 
     private void connect(Vfs vfs) {

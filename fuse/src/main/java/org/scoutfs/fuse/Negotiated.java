@@ -54,15 +54,19 @@ record Negotiated(
     /** Needed for attributes behind the first 64 bytes of INIT and for what is written here: Linux 5.4. */
     static final int OLDEST_MINOR = 31;
 
+    private static final long FILE_LOCKS = InitFlag.POSIX_LOCKS | InitFlag.FLOCK_LOCKS;
+
     /** Kernels before MAX_PAGES, and those that refuse it, send no more than this. */
     private static final int PAGES_WITHOUT_MAX_PAGES = 32;
 
     /**
      * The first request is INIT; until it is answered the kernel holds back all others.
      *
+     * @param locks whether the daemon is to keep the file locks
      * @param ledger null if the mount ends with this process
      */
-    static Negotiated with(Kernel kernel, FuseOptions options, @Nullable Ledger ledger) throws IOException {
+    static Negotiated with(Kernel kernel, FuseOptions options, boolean locks, @Nullable Ledger ledger)
+            throws IOException {
         try (DeviceChannel x = new DeviceChannel(kernel.device(), kernel.processes(), 0, options.maxWriteBytes())) {
             long n;
             do {
@@ -75,7 +79,8 @@ record Negotiated(
                 if (!x.request().received((int) n) || x.request().opcode() != Opcode.INIT) {
                     throw new IOException("the first FUSE request is not INIT");
                 }
-                Negotiated negotiated = answer(x.request(), options);
+                Negotiated negotiated =
+                        answer(x.request(), options, locks, Platform.pageBytes(), RequestTimeout.ofKernel());
                 if (ledger != null && negotiated.canLast()) {
                     negotiated = negotiated.notedIn(ledger, options);
                 }
@@ -103,7 +108,11 @@ record Negotiated(
     private Negotiated notedIn(Ledger ledger, FuseOptions options) throws IOException {
         if (mayOpenItself(options) && !opensItself) {
             // Earlier releases would refuse OPEN, and lose O_TRUNC.
-            ledger.set(Ledger.Word.VERSION, Ledger.VERSION);
+            ledger.set(Ledger.Word.VERSION, Ledger.VERSION_OPEN);
+        }
+        if ((flags & InitFlag.POSIX_LOCKS) != 0) {
+            // Earlier releases would drop the locks, and refuse new ones.
+            ledger.set(Ledger.Word.VERSION, Ledger.VERSION_FILE_LOCKS);
         }
         ledger.set(Ledger.Word.FUSE_MINOR, minor);
         ledger.set(Ledger.Word.FUSE_FLAGS, flags);
@@ -169,12 +178,8 @@ record Negotiated(
         return mayOpenItself(options) && (flags & InitFlag.ATOMIC_O_TRUNC) == 0;
     }
 
-    static Negotiated answer(Request init, FuseOptions options) throws FsException {
-        return answer(init, options, Platform.pageBytes(), RequestTimeout.ofKernel());
-    }
-
     /** @param pageBytes of the kernel's page cache: it asks for whole pages, so there has to be room for one */
-    static Negotiated answer(Request init, FuseOptions options, int pageBytes, RequestTimeout timeout)
+    static Negotiated answer(Request init, FuseOptions options, boolean locks, int pageBytes, RequestTimeout timeout)
             throws FsException {
         int major = init.int32(InitIn.MAJOR);
         int theirs = init.int32(InitIn.MINOR);
@@ -188,6 +193,9 @@ record Negotiated(
         long offered = offered(init);
         CacheMode mode = mode(options);
         long flags = (wanted(options, mode) | (timeout.isToBeAskedFor() ? InitFlag.REQUEST_TIMEOUT : 0)) & offered;
+        if (locks && (offered & FILE_LOCKS) == FILE_LOCKS) {
+            flags |= FILE_LOCKS;
+        }
         // Without OPEN all writes go through the pages, where newer kernels can zero an append (decision 38).
         if (mayOpenItself(options) && minor < Wire.MINOR_WIPES_BEHIND_END) {
             // Else nobody hears of O_TRUNC.

@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
@@ -60,7 +61,7 @@ class NegotiatedTest {
     @ParameterizedTest
     @CsvSource({"31, true", "43, true", "44, false", "46, false"})
     void anExclusiveMountAnswersOpenWhereAWriteBackCanZeroAnAppend(int minor, boolean unasked) throws Exception {
-        Negotiated negotiated = Negotiated.answer(init(minor, InitFlag.ATOMIC_O_TRUNC), OPTIONS.withExclusive(true));
+        Negotiated negotiated = answer(init(minor, InitFlag.ATOMIC_O_TRUNC), OPTIONS.withExclusive(true));
         assertThat(negotiated.opensItself()).isEqualTo(unasked);
         assertThat(negotiated.flags()).isEqualTo(unasked ? 0 : InitFlag.ATOMIC_O_TRUNC);
         assertThat(negotiated.risksAppends()).isFalse();
@@ -80,8 +81,8 @@ class NegotiatedTest {
     void requestsAreMeasuredInPagesOfTheKernel(
             int pageBytes, int wantedBytes, boolean maxPages, int writeBytes, int pages) throws Exception {
         FuseOptions options = options(wantedBytes);
-        Negotiated negotiated =
-                Negotiated.answer(init(45, maxPages ? InitFlag.MAX_PAGES : 0), options, pageBytes, RequestTimeout.NONE);
+        Negotiated negotiated = Negotiated.answer(
+                init(45, maxPages ? InitFlag.MAX_PAGES : 0), options, false, pageBytes, RequestTimeout.NONE);
         assertThat(negotiated.maxWriteBytes()).isEqualTo(writeBytes);
         ReplyBuffer reply = new ReplyBuffer(Arena.ofAuto().allocate(ReplyBuffer.memoryFor(4096), 4096));
         negotiated.write(reply, options);
@@ -91,14 +92,14 @@ class NegotiatedTest {
 
     @Test
     void namesAreKeptForAMomentOnEveryKernel() throws Exception {
-        assertThat(Negotiated.answer(init(44, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
-        assertThat(Negotiated.answer(init(45, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
+        assertThat(answer(init(44, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
+        assertThat(answer(init(45, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
     }
 
     @Test
     void aKernelThatIsTooOldIsToldWhatIsNeeded() throws Exception {
         Request old = init(26, 0);
-        assertThatThrownBy(() -> Negotiated.answer(old, OPTIONS))
+        assertThatThrownBy(() -> answer(old, OPTIONS))
                 .hasMessageContaining("7.26")
                 .hasMessageContaining("7.31");
     }
@@ -109,5 +110,9 @@ class NegotiatedTest {
         assertThatThrownBy(() -> RingMemory.reserve(1 << 20, 1 << 20)).isInstanceOf(OutOfMemoryError.class);
         assertThat(RingMemory.reserve(2, 4096).entry(1, RingQueue.ENTRIES - 1).byteSize())
                 .isEqualTo(RingEntry.memoryFor(4096));
+    }
+
+    private static Negotiated answer(Request init, FuseOptions options) throws FsException {
+        return Negotiated.answer(init, options, false, 4096, RequestTimeout.NONE);
     }
 }

@@ -118,7 +118,7 @@ record StallFinder(
     /** A wait for another operation, or for nothing known, may be behind a wait for the archive, or be plain work. */
     private boolean isStall(Wait wait) {
         return switch (wait.cause()) {
-            case ARCHIVE -> false;
+            case ARCHIVE, FILE_LOCK -> false;
             case LOCK, COMMIT, DEVICE, LEADER, SPACE -> true;
             case null, default -> !fault().equals(Culprit.NONE);
         };

@@ -90,7 +90,9 @@ final class StallWatch implements AutoCloseable {
                 }
                 deafNanos = now - heardNanos;
                 boolean waitsLong = waits.get().stream()
-                        .anyMatch(wait -> wait.cause() != WaitCause.ARCHIVE && wait.causeNanos() >= ASK_NANOS);
+                        .anyMatch(wait -> wait.cause() != WaitCause.ARCHIVE
+                                && wait.cause() != WaitCause.FILE_LOCK
+                                && wait.causeNanos() >= ASK_NANOS);
                 asked = waitsLong && leader != null ? ask(leader) : null;
                 log(stalls());
             }

@@ -38,6 +38,12 @@ public final class MountHelp {
         all.add(new Entry("acl", "", defaults.acl() ? "on" : "off", "Check POSIX access control lists.", false));
         all.add(new Entry("noacl", "", "", "Do not check them, and do not let them be read or set.", false));
         all.add(new Entry("exclusive", "", "", "Let no other mount use the volume while this one lives.", false));
+        all.add(new Entry(
+                "file_locks",
+                "local|cluster",
+                "local",
+                "Whether flock and fcntl locks hold across hosts. That makes each close slower.",
+                false));
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));
         all.add(new Entry(
@@ -87,6 +93,7 @@ public final class MountHelp {
             case INO_ALLOC_PER_LOCK -> "Inode numbers to use of each 1024 that share a lock.";
             case LOCK_IDLE_COUNT -> "Unused cluster locks to keep.";
             case LOG_MERGE_WAIT_TIMEOUT_MS -> "How long a log merge waits for slow mounts.";
+            case MAX_FILE_LOCKS -> "File locks of this mount, and locked files while it leads.";
             case ORPHAN_SCAN_DELAY_MS -> "Pause between searches for removed files.";
             case QUORUM_HEARTBEAT_TIMEOUT_MS -> "Silence of the leader before a new election.";
             case SLOW_OPERATION_MS -> "Log operations that take so long, and why. 0: none.";

@@ -10,21 +10,27 @@ import org.scoutfs.format.Le;
  *
  * <pre>
  * off len field
- *   0   1 type     {@link Type}
+ *   0   1 kind     {@link Kind}
  *   1   1 flags    bit 0: there is a lock, bit 1: it is of flock(2), bit 2: it is exclusive
  *   2   6 pad
  *   8   8 ino
- *  16   8 number   see {@link Type}
+ *  16   8 number   see {@link Kind}
  *  24   8 owner    of the lock
  *  32   8 start
  *  40   8 end
  * </pre>
  */
 public record FileLockNotice(
-        Type type, long ino, long number, @Nullable RangeLock lock) {
+        Kind kind, long ino, long number, @Nullable RangeLock lock) {
     public static final int SIZE = 48;
 
-    private static final int TYPE = 0;
+    /** In a census: the volume has another mount. */
+    public static final long OTHER_MOUNTS = 1;
+
+    /** In a census: the locks of another mount are local. */
+    public static final long OTHER_LOCAL = 2;
+
+    private static final int KIND = 0;
     private static final int FLAGS = 1;
     private static final int INO = 8;
     private static final int NUMBER = 16;
@@ -37,7 +43,7 @@ public record FileLockNotice(
     private static final int EXCLUSIVE = 4;
 
     /** The constants stand in the order of their values on the wire, from 0. */
-    public enum Type {
+    public enum Kind {
         // From a mount.
 
         /** Begins a session. The number is 1 if the locks of the mount's programs are local. */
@@ -77,10 +83,10 @@ public record FileLockNotice(
         DEADLOCK,
         /** The leader has no room for the request. */
         FULL,
-        /** The number of mounts, and in place of the inode how many of them have local locks. */
+        /** The number has {@link #OTHER_MOUNTS} and {@link #OTHER_LOCAL}. */
         CENSUS;
 
-        private static final Type[] BY_NUMBER = values();
+        private static final Kind[] BY_NUMBER = values();
 
         public boolean isFromLeader() {
             return compareTo(PROBE) >= 0;
@@ -94,28 +100,28 @@ public record FileLockNotice(
         }
     }
 
-    /** @throws IllegalArgumentException if the type needs a lock and there is none */
+    /** @throws IllegalArgumentException if the kind needs a lock and there is none */
     public FileLockNotice {
-        if (lock == null && type.needsLock()) {
-            throw new IllegalArgumentException(type + " of inode " + Long.toUnsignedString(ino) + " without a lock");
+        if (lock == null && kind.needsLock()) {
+            throw new IllegalArgumentException(kind + " of inode " + Long.toUnsignedString(ino) + " without a lock");
         }
     }
 
-    public FileLockNotice(Type type, long ino, long number) {
-        this(type, ino, number, null);
+    public FileLockNotice(Kind kind, long ino, long number) {
+        this(kind, ino, number, null);
     }
 
-    /** Of a type that always has one. */
+    /** Of a kind that always has one. */
     public RangeLock requireLock() {
         return Objects.requireNonNull(lock);
     }
 
     /** @throws IllegalArgumentException if it is impossible */
     static FileLockNotice read(MemorySegment seg, long off) {
-        int type = Le.u8(seg, off + TYPE);
+        int kind = Le.u8(seg, off + KIND);
         int flags = Le.u8(seg, off + FLAGS);
-        if (type >= Type.BY_NUMBER.length || (flags & ~(HAS_LOCK | FLOCK | EXCLUSIVE)) != 0) {
-            throw new IllegalArgumentException("a notice of file locks with type " + type + " and flags " + flags);
+        if (kind >= Kind.BY_NUMBER.length || (flags & ~(HAS_LOCK | FLOCK | EXCLUSIVE)) != 0) {
+            throw new IllegalArgumentException("a notice of file locks with kind " + kind + " and flags " + flags);
         }
         RangeLock lock = (flags & HAS_LOCK) == 0
                 ? null
@@ -125,13 +131,13 @@ public record FileLockNotice(
                         (flags & EXCLUSIVE) != 0,
                         Le.u64(seg, off + START),
                         Le.u64(seg, off + END));
-        return new FileLockNotice(Type.BY_NUMBER[type], Le.u64(seg, off + INO), Le.u64(seg, off + NUMBER), lock);
+        return new FileLockNotice(Kind.BY_NUMBER[kind], Le.u64(seg, off + INO), Le.u64(seg, off + NUMBER), lock);
     }
 
     /** Into zeros. */
     @SuppressWarnings("EnumOrdinal") // the order is the format
     void write(MemorySegment seg, long off) {
-        Le.put8(seg, off + TYPE, type.ordinal());
+        Le.put8(seg, off + KIND, kind.ordinal());
         Le.put64(seg, off + INO, ino);
         Le.put64(seg, off + NUMBER, number);
         if (lock != null) {

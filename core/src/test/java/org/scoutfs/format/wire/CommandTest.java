@@ -69,7 +69,8 @@ class CommandTest {
                 Command.LOCK_RECOVER,
                 Command.GET_LOG_MERGE,
                 Command.COMMIT_LOG_MERGE,
-                Command.FAREWELL);
+                Command.FAREWELL,
+                Command.FILE_LOCKS);
         Set<Command> responseCloses =
                 EnumSet.of(Command.LOCK, Command.LOCK_RECOVER, Command.OPEN_INO_MAP, Command.FAREWELL);
         assertThat(command.wrongRequestCloses()).isEqualTo(requestCloses.contains(command));

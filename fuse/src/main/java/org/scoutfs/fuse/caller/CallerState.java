@@ -72,6 +72,18 @@ public final class CallerState {
                 && status.contains("\nTracerPid:\t0\n");
     }
 
+    /** Whether the thread will handle a signal as soon as its system call ends. */
+    public boolean hasSignal(int tid) {
+        try {
+            String status = files.read(tid, "status");
+            // Which of several threads takes a signal of their process is not shown.
+            long shared = status.contains("\nThreads:\t1\n") ? signals(status, "ShdPnd:") : 0;
+            return ((signals(status, "SigPnd:") | shared) & ~signals(status, "SigBlk:")) != 0;
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
+    }
+
     /** Bit n - 1 for signal n. */
     private static long signals(String status, String name) {
         int at = status.indexOf("\n" + name);

@@ -60,6 +60,7 @@ public final class Failures {
                     ENODATA,
                     ENODEV,
                     ENOENT,
+                    ENOLCK,
                     ENOLINK,
                     ENOMEM,
                     ENOSPC,

@@ -135,11 +135,13 @@ final class OpenOperations {
         return x.reply().open(length, fh, openFlags(handle, flags));
     }
 
-    /**
-     * At close(2): of shared handles, and of all where the kernel does not know NOFLUSH. Locks are the kernel's own.
-     */
+    /** At close(2): of shared handles; of all where the daemon keeps file locks or the kernel does not know NOFLUSH. */
     int flush(Exchange x) throws FsException {
-        Handle handle = session.files.handles.get(x.request().int64(FlushIn.FH));
+        long fh = x.request().int64(FlushIn.FH);
+        if (session.locks != null) {
+            session.locks.closed(x.ino(), x.request().int64(FlushIn.LOCK_OWNER), fh);
+        }
+        Handle handle = session.files.handles.get(fh);
         long end = handle.takeWrittenEnd();
         if (end != 0) {
             cache.closed.closed(handle.ino(), end);
@@ -150,7 +152,12 @@ final class OpenOperations {
     int release(Exchange x) throws FsException {
         // What was read or written has another time or size now.
         session.listed.lost();
-        session.files.release(x.request().int64(ReleaseIn.FH));
+        long fh = x.request().int64(ReleaseIn.FH);
+        // Before the number can be another file's.
+        if (session.locks != null) {
+            session.locks.released(x.ino(), fh);
+        }
+        session.files.release(fh);
         return 0;
     }
 
@@ -196,7 +203,8 @@ final class OpenOperations {
      * ones do not write in parallel: each has to see the end that the one before has made.
      */
     private int openFlags(Handle handle, int flags) {
-        int common = OpenOut.NOFLUSH | OpenOut.KEEP_CACHE;
+        // Only by FLUSH does the kernel say that a close has ended the locks of a process.
+        int common = (session.locks == null ? OpenOut.NOFLUSH : 0) | OpenOut.KEEP_CACHE;
         if (!handle.direct) {
             return common;
         }

@@ -105,6 +105,14 @@ final class RequestTable {
         row(Opcode.FALLOCATE, writes::fallocate, FREE, CHANGES, NEVER, AFTER_STORES);
         row(Opcode.IOCTL, ioctls::ioctl, FREE, CHANGES, NEVER, AFTER_STORES);
 
+        if (session.locks != null) {
+            var locks = new LockOperations(session.locks);
+            // They leave the volume alone, and can be repeated: a restart need not wait for them.
+            row(Opcode.GETLK, locks::get, FREE, READS, NEVER);
+            row(Opcode.SETLK, locks::set, FREE, READS, NEVER);
+            row(Opcode.SETLKW, locks::set, FREE, READS, BY_DAEMON);
+        }
+
         row(Opcode.INIT, x -> -Errno.EIO.number(), FREE, CHANGES, NEVER);
         row(Opcode.FORGET, connection::forget, FREE, CHANGES, NEVER, FORGETS, NO_CALLER, ON_THE_WAY);
         row(Opcode.BATCH_FORGET, connection::batchForget, FREE, CHANGES, NEVER, FORGETS, NO_CALLER, ON_THE_WAY);
@@ -112,7 +120,7 @@ final class RequestTable {
         row(Opcode.NOTIFY_REPLY, connection::notifyReply, FREE, CHANGES, NEVER, NO_CALLER);
         row(Opcode.DESTROY, connection::destroy, FREE, CHANGES, NEVER, NO_CALLER);
 
-        // BMAP, POLL, COPY_FILE_RANGE and file locks, on purpose; and what later kernels may bring.
+        // BMAP, POLL and COPY_FILE_RANGE, on purpose; and what later kernels may bring.
         for (int opcode = 0; opcode <= Opcode.LIMIT; opcode++) {
             if (rows[opcode] == null) {
                 row(opcode, UNWANTED, FREE, READS, NEVER);

@@ -5,6 +5,7 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Troubles;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fuse.cache.Grants;
 import org.scoutfs.fuse.cache.KernelCache;
@@ -22,6 +23,10 @@ public final class Session {
     final Vfs vfs;
     final Terms terms;
     final Host host;
+
+    /** Null if the kernel keeps the file locks. */
+    final @Nullable FileLocks locks;
+
     final OpenFiles files;
     final KernelCache cache;
     final KernelGroups groups;
@@ -55,6 +60,7 @@ public final class Session {
         this.vfs = vfs;
         this.terms = terms;
         this.host = host;
+        this.locks = terms.sendsLocks() ? vfs.fileLocks() : null;
         this.files = files;
         this.cache = cache;
         this.groups = cache.groups;

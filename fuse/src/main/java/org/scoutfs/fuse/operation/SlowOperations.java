@@ -15,6 +15,7 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.fuse.caller.CallingProcess;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.transport.Exchange;
+import org.scoutfs.fuse.transport.Parked;
 import org.scoutfs.fuse.transport.WaitTimes;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.LogRate;
@@ -64,7 +65,8 @@ public final class SlowOperations {
             waited += share.getValue();
         }
         long limit = limitMs.getAsLong();
-        if (limit == 0 || total < TimeUnit.MILLISECONDS.toNanos(limit)) {
+        // A wait for a file lock is what the program has asked for.
+        if (limit == 0 || shares.containsKey(WaitCause.FILE_LOCK) || total < TimeUnit.MILLISECONDS.toNanos(limit)) {
             return;
         }
         List<WaitCause> causes = new ArrayList<>(shares.keySet());
@@ -83,7 +85,8 @@ public final class SlowOperations {
     private static Map<WaitCause, Long> shares(Exchange x, @Nullable WaitTimes times) {
         Map<WaitCause, Long> shares = new EnumMap<>(WaitCause.class);
         for (WaitCause cause : WaitCause.values()) {
-            long share = (times == null ? 0 : times.nanos(cause)) + (cause == WaitCause.ARCHIVE ? x.asideNanos() : 0);
+            long share = (times == null ? 0 : times.nanos(cause))
+                    + (cause == Parked.cause(x.request().opcode()) ? x.asideNanos() : 0);
             if (share > 0) {
                 shares.put(cause, share);
             }

@@ -6,10 +6,12 @@ package org.scoutfs.fuse.protocol;
  */
 public final class InitFlag {
     public static final long ASYNC_READ = 1L;
+    public static final long POSIX_LOCKS = 1L << 1;
     public static final long ATOMIC_O_TRUNC = 1L << 3;
     public static final long EXPORT_SUPPORT = 1L << 4;
     public static final long BIG_WRITES = 1L << 5;
     public static final long DONT_MASK = 1L << 6;
+    public static final long FLOCK_LOCKS = 1L << 10;
     public static final long HAS_IOCTL_DIR = 1L << 11;
     public static final long DO_READDIRPLUS = 1L << 13;
     public static final long READDIRPLUS_AUTO = 1L << 14;

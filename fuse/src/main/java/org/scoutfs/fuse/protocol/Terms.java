@@ -20,6 +20,11 @@ public record Terms(
         boolean keepsNames,
         boolean opensItself,
         boolean onlyRoot) {
+    /** Whether the kernel leaves the locks of flock(2) and fcntl(2) to the daemon. */
+    public boolean sendsLocks() {
+        return has(InitFlag.POSIX_LOCKS);
+    }
+
     public boolean has(long flag) {
         return (flags & flag) != 0;
     }

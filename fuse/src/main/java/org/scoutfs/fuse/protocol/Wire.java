@@ -324,8 +324,40 @@ public final class Wire {
     /** {@code fuse_flush_in}. */
     public static final class FlushIn {
         public static final int FH = 0;
+        public static final int LOCK_OWNER = 16;
 
         private FlushIn() {}
+    }
+
+    /** {@code fuse_lk_in}. */
+    public static final class LockIn {
+        public static final int FH = 0;
+        public static final int OWNER = 8;
+        public static final int START = 16;
+        public static final int END = 24;
+        public static final int TYPE = 32;
+        public static final int PID = 36;
+        public static final int FLAGS = 40;
+        /** A flag: the call is flock(2). */
+        public static final int FLOCK = 1;
+        /** The types, as in fcntl(2). */
+        public static final int SHARED = 0;
+
+        public static final int EXCLUSIVE = 1;
+        public static final int UNLOCK = 2;
+
+        private LockIn() {}
+    }
+
+    /** {@code fuse_lk_out}. */
+    public static final class LockOut {
+        public static final int START = 0;
+        public static final int END = 8;
+        public static final int TYPE = 16;
+        public static final int PID = 20;
+        public static final int SIZE = 24;
+
+        private LockOut() {}
     }
 
     /** {@code fuse_release_in}. */

@@ -2,11 +2,13 @@ package org.scoutfs.fuse.restart;
 
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.operation.RequestWatch;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
+import org.scoutfs.fuse.protocol.Wire.ReleaseIn;
 import org.scoutfs.fuse.protocol.Wire.WriteIn;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.vfs.Vfs;
@@ -28,12 +30,21 @@ final class RepeatedRequests {
     int before(Exchange x) throws FsException {
         return switch (x.request().opcode()) {
             // Its number may be another open file's by now. If it is not, the handle goes with its inode.
-            case Opcode.RELEASE, Opcode.RELEASEDIR -> 0;
+            case Opcode.RELEASE -> releaseLocks(x);
+            case Opcode.RELEASEDIR -> 0;
             // What it has written into its caller's memory, or over its own request, is not known.
             case Opcode.IOCTL -> EIO;
             case Opcode.WRITE -> isDoubtfulAppend(x) ? EIO : RequestWatch.EXECUTE;
             default -> RequestWatch.EXECUTE;
         };
+    }
+
+    private int releaseLocks(Exchange x) throws FsException {
+        FileLocks locks = vfs.fileLocks();
+        if (locks != null) {
+            locks.released(x.ino(), x.request().int64(ReleaseIn.FH), x.request().unique());
+        }
+        return 0;
     }
 
     /** The kernel names the end that it knows. A file that is no longer than that does not have the bytes yet. */

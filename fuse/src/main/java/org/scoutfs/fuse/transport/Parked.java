@@ -1,6 +1,8 @@
 package org.scoutfs.fuse.transport;
 
+import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.host.CallerThread;
+import org.scoutfs.host.WaitCause;
 
 /** One request that waits in {@link ParkedRequests}, under whose lock its state changes. */
 public final class Parked implements CallerThread.Place {
@@ -42,6 +44,15 @@ public final class Parked implements CallerThread.Place {
         this.first = since - exchange.asideNanos();
         this.queue = exchange.port().queue();
         this.bytes = exchange.request().totalBytes();
+    }
+
+    /** What requests of this opcode are put aside for. */
+    public static WaitCause cause(int opcode) {
+        return opcode == Opcode.SETLKW ? WaitCause.FILE_LOCK : WaitCause.ARCHIVE;
+    }
+
+    boolean waitsForLock() {
+        return cause(view.opcode()) == WaitCause.FILE_LOCK;
     }
 
     @Override

@@ -18,9 +18,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.Platform;
 
 /**
- * Suspended requests: they wait for offline contents, perhaps for days, and keep no thread. The reader of such a
- * request goes on with others. When the wait is over, a reader of the same kind ({@link ParkedSource}) executes the
- * request again from its beginning, or answers with the error that ended the wait.
+ * Suspended requests: they wait for offline contents or a file lock, perhaps for days, and keep no thread. The reader
+ * of such a request goes on with others. When the wait is over, a reader of the same kind ({@link ParkedSource})
+ * executes the request again from its beginning, or answers with the error that ended the wait.
  *
  * <p>What comes over io_uring stays in its {@link RingEntry}, which nothing else can use meanwhile: so of each queue's
  * entries some are kept for requests that do not wait. What comes over the device is copied. The kernel holds the
@@ -85,6 +85,12 @@ public final class ParkedRequests {
     private int fills;
 
     @GuardedBy("lock")
+    private int lockWaits;
+
+    @GuardedBy("lock")
+    private long polledNanos;
+
+    @GuardedBy("lock")
     private boolean closed;
 
     @GuardedBy("lock")
@@ -133,6 +139,9 @@ public final class ParkedRequests {
                 checkFailed(view);
             }
             checkRoom(parked);
+            if (all.isEmpty()) {
+                polledNanos = clock.nanoTime();
+            }
             all.put(view.unique(), parked);
             count(parked, 1);
             parkedCounter.increment();
@@ -172,9 +181,10 @@ public final class ParkedRequests {
         String reason = "";
         if (parked.queue >= 0 && ofQueue.getOrDefault(parked.queue, 0) >= MOST_OF_QUEUE) {
             reason = MOST_OF_QUEUE + " requests from processor " + parked.queue
-                    + " wait for offline data; the other entries of its queue are for requests that do not wait";
+                    + " wait for offline data or file locks; the other entries of its queue are for requests that do"
+                    + " not wait";
         } else if (parked.queue < 0 && (copied >= MOST_COPIED || copiedBytes + parked.bytes > MOST_COPIED_BYTES)) {
-            reason = copied + " requests with " + copiedBytes + " bytes wait for offline data";
+            reason = copied + " requests with " + copiedBytes + " bytes wait for offline data or file locks";
         } else if (parked.fill && fills >= mostFills) {
             reason = fills + " page faults wait for offline data; more could keep the kernel from reading ahead";
         }
@@ -198,6 +208,7 @@ public final class ParkedRequests {
             copiedBytes += by * (long) parked.bytes;
         }
         fills += parked.fill ? by : 0;
+        lockWaits += parked.waitsForLock() ? by : 0;
         count = all.size();
     }
 
@@ -219,7 +230,9 @@ public final class ParkedRequests {
         lock.lock();
         try {
             parked.over = true;
-            parked.errno = errno;
+            // The kernel turns the EINTR of a lock into a restart, which without a signal reaches the program as 512.
+            boolean timedOut = errno == Errno.EINTR.number() && parked.waitsForLock() && isLate(parked);
+            parked.errno = timedOut ? Errno.ENOLCK.number() : errno;
             if (parked.aside) {
                 ready.add(parked);
                 changed.signal();
@@ -236,20 +249,18 @@ public final class ParkedRequests {
             List<Parked> toLookAt;
             lock.lock();
             try {
-                boolean late = false;
-                while (ready.isEmpty() && !closed && !late) {
-                    boolean looks = fills > 0 || (longestNanos > 0 && !all.isEmpty());
-                    late = clock.awaitNanos(lock, changed, looks ? LOOK_NANOS : Long.MAX_VALUE / 2) <= 0;
+                while (ready.isEmpty() && !closed && nanosToPoll() > 0) {
+                    clock.awaitNanos(lock, changed, nanosToPoll());
                 }
                 if (closed) {
                     return null;
                 }
-                Parked parked = ready.poll();
-                if (parked != null) {
-                    return parked;
+                if (nanosToPoll() > 0) {
+                    return ready.remove();
                 }
+                polledNanos = clock.nanoTime();
                 toLookAt = all.values().stream()
-                        .filter(waiting -> !waiting.over && (waiting.fill || isLate(waiting)))
+                        .filter(waiting -> !waiting.over && (waiting.fill || waiting.waitsForLock() || isLate(waiting)))
                         .toList();
             } catch (InterruptedException e) {
                 // nobody interrupts these threads on purpose
@@ -259,11 +270,20 @@ public final class ParkedRequests {
             }
             for (Parked waiting : toLookAt) {
                 int pid = waiting.view.pid();
-                if (isLate(waiting) || callers.isGone(pid) || callers.isKilled(pid)) {
+                // Over io_uring the kernel does not report a signal that came before the request was read.
+                boolean signalled =
+                        waiting.waitsForLock() ? callers.hasSignal(pid) : callers.isGone(pid) || callers.isKilled(pid);
+                if (signalled || isLate(waiting)) {
                     waiting.cancel();
                 }
             }
         }
+    }
+
+    @GuardedBy("lock")
+    private long nanosToPoll() {
+        boolean polls = fills > 0 || lockWaits > 0 || (longestNanos > 0 && !all.isEmpty());
+        return polls ? polledNanos + LOOK_NANOS - clock.nanoTime() : Long.MAX_VALUE / 2;
     }
 
     private boolean isLate(Parked waiting) {

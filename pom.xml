@@ -48,6 +48,7 @@
         <hadoop.version>3.5.0</hadoop.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>3.2.4</jackson.version>
+        <jazzer.version>0.30.0</jazzer.version>
         <jmh.version>1.37</jmh.version>
         <jspecify.version>1.0.1</jspecify.version>
         <junit.version>6.1.3</junit.version>
@@ -230,6 +231,12 @@
                 <groupId>com.tngtech.archunit</groupId>
                 <artifactId>archunit-junit5</artifactId>
                 <version>${archunit.version}</version>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>com.code-intelligence</groupId>
+                <artifactId>jazzer</artifactId>
+                <version>${jazzer.version}</version>
                 <scope>test</scope>
             </dependency>
             <dependency>

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.function.Supplier;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.scoutfs.counter.Counter;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.ActivityPart;
@@ -76,22 +77,27 @@ final class ActivityReports {
         throw new FsException(Errno.ENOENT, "there is no report " + number + " any more");
     }
 
-    /** A new report of a mount. */
-    static String fetch(long rid, Question question) throws FsException {
+    /**
+     * A new report of a mount.
+     *
+     * @param damaged counts reports that cannot be read
+     */
+    static String fetch(long rid, Counter damaged, Question question) throws FsException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         ActivityPart part = question.ask(new ActivityQuestion(rid, 0, 0));
         packed.writeBytes(part.bytes());
         while (packed.size() < part.total()) {
             if (part.bytes().length == 0 || part.total() > MOST_PACKED_BYTES) {
+                damaged.increment();
                 throw new FsException(Errno.EIO, "a mount says that its report has " + part.total() + " bytes");
             }
             part = question.ask(new ActivityQuestion(rid, part.report(), packed.size()));
             packed.writeBytes(part.bytes());
         }
-        return unpack(packed.toByteArray());
+        return unpack(packed.toByteArray(), damaged);
     }
 
-    private static byte[] pack(String text) {
+    static byte[] pack(String text) {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
             out.write(text.getBytes(StandardCharsets.UTF_8));
@@ -101,10 +107,11 @@ final class ActivityReports {
         return packed.toByteArray();
     }
 
-    private static String unpack(byte[] packed) throws FsException {
+    private static String unpack(byte[] packed, Counter damaged) throws FsException {
         try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(packed))) {
             return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
+            damaged.increment();
             throw new FsException(Errno.EIO, "a report of a mount is damaged: " + e.getMessage(), e);
         }
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -55,6 +56,7 @@ public final class ServerClient
     private static final long ACTIVITY_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final HostClock clock;
+    private final Counter invalidMessages;
     private final ClientNetwork network;
 
     private volatile @Nullable LockMessageHandler locks;
@@ -95,6 +97,7 @@ public final class ServerClient
             ClientEvents events,
             Counters counters) {
         this.clock = host.clock();
+        this.invalidMessages = counters.get("net_recv_invalid_message");
         this.network = new ClientNetwork(
                 host,
                 volume,
@@ -226,7 +229,7 @@ public final class ServerClient
      */
     public String activityOf(long rid) throws FsException {
         long end = clock.nanoTime() + ACTIVITY_PATIENCE_NANOS;
-        return ActivityReports.fetch(rid, question -> {
+        return ActivityReports.fetch(rid, invalidMessages, question -> {
             long left = Math.max(1, end - clock.nanoTime());
             return ActivityPart.of(network.call(Command.ACTIVITY, question.toBytes(), left));
         });
@@ -241,6 +244,23 @@ public final class ServerClient
         byte[] question = new ActivityQuestion(0, 0, 0).toBytes();
         return ActivityPart.of(network.call(Command.ACTIVITY, question, ACTIVITY_PATIENCE_NANOS))
                 .bytes();
+    }
+
+    /** Reads a report, and throws if it is malformed. */
+    @FunctionalInterface
+    public interface ReportReader<T> {
+        T read(byte[] report) throws FsException;
+    }
+
+    /** As {@link #serverActivity()}, and counts a malformed report. */
+    public <T> T serverActivity(ReportReader<T> reader) throws FsException {
+        byte[] report = serverActivity();
+        try {
+            return reader.read(report);
+        } catch (FsException e) {
+            invalidMessages.increment();
+            throw e;
+        }
     }
 
     /**

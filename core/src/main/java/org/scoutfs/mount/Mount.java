@@ -416,7 +416,7 @@ public final class Mount implements AutoCloseable {
      *     module or of an earlier release
      */
     public LeaderReport leaderReport() throws FsException {
-        return LeaderReport.of(parts.client.serverActivity());
+        return parts.client.serverActivity(LeaderReport::of);
     }
 
     /** Requests to fence other mounts, while this one leads. */

@@ -108,13 +108,13 @@ public final class Association {
 
     static Association ofClient(
             long rid, Map<Command, RequestHandler> handlers, HostThreads threads, NetCounters counters) {
-        return new Association(rid, false, 0, 1, new Handlers(handlers, true, threads), counters);
+        return new Association(rid, false, 0, 1, new Handlers(handlers, true, threads, counters), counters);
     }
 
     /** A greeting response has seq 1 on every socket of a server, without being counted; so the first message has 2. */
     static Association ofServer(
             long rid, long term, Map<Command, RequestHandler> handlers, HostThreads threads, NetCounters counters) {
-        return new Association(rid, true, term, 2, new Handlers(handlers, false, threads), counters);
+        return new Association(rid, true, term, 2, new Handlers(handlers, false, threads, counters), counters);
     }
 
     /**
@@ -509,12 +509,13 @@ public final class Association {
         }
     }
 
-    private static Outgoing.Outcome outcome(Frame frame) {
+    private Outgoing.Outcome outcome(Frame frame) {
         int error = frame.header().error();
         if (error != WireError.NONE) {
             return new Outgoing.Outcome(WireError.toErrno(error), Payloads.EMPTY);
         }
         if (!frame.command().validResponse(frame.payload())) {
+            counters.recvInvalidMessage.increment();
             return new Outgoing.Outcome(Errno.EMSGSIZE, Payloads.EMPTY);
         }
         return new Outgoing.Outcome(null, frame.payload());

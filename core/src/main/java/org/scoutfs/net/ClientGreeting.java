@@ -85,7 +85,7 @@ final class ClientGreeting {
                 || answer.formatVersion() != volume.formatVersion()
                 || answer.rid() != rid
                 || answer.serverTerm() == 0) {
-            throw new IOException("the server serves another volume: " + answer);
+            throw new ProtocolException("the server serves another volume: " + answer);
         }
         if (answer.isExclusive()) {
             throw new NotServedException(true);

@@ -12,7 +12,7 @@ import org.scoutfs.host.StreamConnection;
  * Takes the bytes of a connection apart into messages, however they are segmented. Used by the reader thread of one
  * socket.
  *
- * <p>Rejects what is impossible in any state: headers (spec/cluster/messages.md#header), lengths and errors that the
+ * <p>Rejects what is impossible in any state: headers (spec/cluster/messages.md#header), payloads and errors that the
  * command forbids. A rejected message was not received: no number was taken from it.
  */
 final class FrameReader {
@@ -68,8 +68,8 @@ final class FrameReader {
             if (command.wrongResponseCloses() && !command.validResponse(frame.payload())) {
                 throw new ProtocolException(header + ": impossible length");
             }
-        } else if (command.wrongRequestCloses() && !command.validRequestLength(header.dataLen())) {
-            throw new ProtocolException(header + ": impossible length");
+        } else if (command.wrongRequestCloses() && !command.validRequest(frame.payload())) {
+            throw new ProtocolException(header + ": impossible payload");
         }
     }
 

@@ -11,18 +11,21 @@ import org.scoutfs.format.wire.LockMessage;
 import org.scoutfs.host.HostThreads;
 
 /**
- * What is done with the requests and responses of one association, and the threads that do it. Safe for all threads.
+ * What is done with the requests and responses of one association, and the threads that do it. Counts the messages that
+ * handlers find impossible. Safe for all threads.
  */
 final class Handlers {
     private final Map<Command, RequestHandler> byCommand;
     private final boolean ordersLocks;
     private final Dispatcher dispatcher;
+    private final NetCounters counters;
 
     /**
      * @param ordersLocks whether LOCK messages of one key are handled one after the other: on a client
      *     (spec/cluster/messages.md#order-of-processing)
      */
-    Handlers(Map<Command, RequestHandler> byCommand, boolean ordersLocks, HostThreads threads) {
+    Handlers(Map<Command, RequestHandler> byCommand, boolean ordersLocks, HostThreads threads, NetCounters counters) {
+        this.counters = counters;
         this.byCommand = new EnumMap<>(Command.class);
         this.byCommand.putAll(byCommand);
         this.ordersLocks = ordersLocks;
@@ -40,19 +43,23 @@ final class Handlers {
             throw new IllegalArgumentException(request + " has no handler");
         }
         if (!request.command().validRequestLength(request.payload().length)) {
+            counters.recvInvalidMessage.increment();
             request.replyError(Errno.EINVAL);
             return;
         }
         execute(request.command(), request.payload(), () -> handle(request, handler));
     }
 
-    private static void handle(Request request, RequestHandler handler) {
+    private void handle(Request request, RequestHandler handler) {
         boolean handled = false;
         try {
             handler.handle(request);
             handled = true;
         } catch (FsException e) {
             handled = true;
+            if (e.errno() == Errno.EINVAL || (!request.command().mayAnswerError() && !isEnd(e))) {
+                counters.recvInvalidMessage.increment();
+            }
             request.fail(e);
         } finally {
             if (!handled && !request.isAnswered()) {
@@ -79,12 +86,21 @@ final class Handlers {
         }
     }
 
-    private static void handle(Response response, ResponseHandler handler) {
+    private void handle(Response response, ResponseHandler handler) {
         try {
             handler.handle(response);
         } catch (FsException e) {
+            if (!isEnd(e)) {
+                counters.recvInvalidMessage.increment();
+            }
             response.closeConnection(response.command() + " response: " + e.getMessage());
         }
+    }
+
+    /** Whether a handler has failed because the association or one of its ends is gone, and not by its message. */
+    private static boolean isEnd(FsException failure) {
+        Errno errno = failure.errno();
+        return errno == Errno.ENOLINK || errno == Errno.ENOTCONN || errno == Errno.ECONNABORTED;
     }
 
     private void execute(Command command, byte[] keyed, Runnable task) {

@@ -111,6 +111,11 @@ public enum Command {
         return this == FILE_LOCKS ? FileLockBatch.isValidLength(length) : length == requestLength;
     }
 
+    /** Whether a request with this payload can be decoded. */
+    public boolean validRequest(byte[] payload) {
+        return this == FILE_LOCKS ? FileLockBatch.isValid(payload) : validRequestLength(payload.length);
+    }
+
     /**
      * Whether a response without error can have this payload; only lengths and the count of LOCK_RECOVER are looked at.
      */

@@ -27,6 +27,15 @@ public record FileLockBatch(long session, long term, List<FileLockNotice> notice
         return bytes > 0 && bytes % FileLockNotice.SIZE == 0 && bytes / FileLockNotice.SIZE <= MAX_NOTICES;
     }
 
+    /** Whether {@link #of} takes it. */
+    static boolean isValid(byte[] payload) {
+        try {
+            return !of(payload).notices.isEmpty();
+        } catch (IllegalArgumentException impossible) {
+            return false;
+        }
+    }
+
     /** @throws IllegalArgumentException if the length or a notice is impossible */
     public static FileLockBatch of(byte[] payload) {
         if (!isValidLength(payload.length)) {

@@ -12,7 +12,6 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.NIOFSDirectory;
-import org.apache.lucene.store.SimpleFSLockFactory;
 import org.scoutfs.mount.NewVolume;
 
 private static final int SHIPS = 10_000;
@@ -35,12 +34,9 @@ void main() throws IOException {
     }
 }
 
-/**
- * Not FSDirectory.open: that maps files, and a mapped file of a volume is a copy in memory, of the whole index in the end. Not the usual locks either: they
- * hold within one JVM, but a file write.lock holds for all that have the volume. After a crash it has to be deleted.
- */
+/** Not FSDirectory.open: that maps files, and a mapped file of a volume is a copy in memory, of the whole index in the end. */
 Directory index(FileSystem volume) throws IOException {
-    return new NIOFSDirectory(volume.getPath("/ships"), SimpleFSLockFactory.INSTANCE);
+    return new NIOFSDirectory(volume.getPath("/ships"));
 }
 
 void write(Directory index) throws IOException {

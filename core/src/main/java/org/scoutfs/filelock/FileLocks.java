@@ -41,7 +41,7 @@ public final class FileLocks implements FileLockHandler {
     private final HeldLocks ranges;
     private final LeaderSession leader;
     private final FileLockTable table;
-    private boolean ended;
+    private volatile boolean ended;
 
     /**
      * @param limit mount option max_file_locks
@@ -202,6 +202,11 @@ public final class FileLocks implements FileLockHandler {
                 List.copyOf(file.requests).forEach(request -> table.fail(request, ended()));
             }
         });
+    }
+
+    /** Whether the mount has ended, so that other hosts may have its locks. */
+    public boolean hasEnded() {
+        return ended;
     }
 
     @Override

@@ -21,6 +21,8 @@
  *       what is stored.
  *   <li>{@code LockServer}, {@code OpenInodeMap}: who may use what, in memory only; {@code RecoveryTracker},
  *       {@code LockRecovery}: how a new server learns both.
+ *   <li>{@code FileLockServer}, {@code SharedFile}, {@code FileLockMounts}: which mounts to ask before a program gets a
+ *       file lock.
  *   <li>{@code MountedClients}, {@code Farewells}, {@code Reclaim}, {@link org.scoutfs.server.FenceRequests}: how
  *       mounts come and go.
  *   <li>{@code Watchdog}, {@code WatchedMount}, {@code MajorityClock}: which mount holds the others up, when it is
@@ -54,7 +56,7 @@
  *     commit hold                         ServerCommit; waited for with nothing of what is below held
  *       ServerVolume.lock                 the dirty state; kept while blocks are changed, which may read the
  *                                         device, and while a commit writes them, when nobody changes any
- *   LockServer | OpenInodeMap | MountedClients | Farewells | RecoveryTracker | FenceRequests | Server
+ *   LockServer | FileLockServer | OpenInodeMap | MountedClients | Farewells | RecoveryTracker | FenceRequests | Server
  *                                         tables in memory; never held together, nor across device I/O
  *     net                                 ServerNetwork, then Association: finding a mount, queueing a message
  * </pre>

@@ -7,7 +7,11 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.ClosedFileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.scoutfs.error.FsException;
+import org.scoutfs.filelock.FileLocks;
+import org.scoutfs.filelock.Locker;
+import org.scoutfs.format.wire.RangeLock;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Capability;
@@ -141,6 +145,34 @@ final class Handle {
         } finally {
             leave();
         }
+    }
+
+    /** @return false if it does not wait, and another lock is in the way */
+    boolean lock(RangeLock range, boolean wait) throws FsException, ClosedChannelException {
+        Locker locker = new Locker(
+                range.owner(), (int) ProcessHandle.current().pid(), fs.who().uid());
+        enter();
+        try {
+            if (wait) {
+                locks().lock(file.ino(), range, locker);
+            }
+            return wait || locks().tryLock(file.ino(), range, locker);
+        } finally {
+            leave();
+        }
+    }
+
+    void unlock(long lockOwner) {
+        locks().released(file.ino(), lockOwner);
+    }
+
+    /** False when the mount has ended: other hosts may have its locks by now. */
+    boolean keepsLocks() {
+        return !locks().hasEnded();
+    }
+
+    private FileLocks locks() {
+        return Objects.requireNonNull(vfs.fileLocks());
     }
 
     private void enter() throws ClosedChannelException {

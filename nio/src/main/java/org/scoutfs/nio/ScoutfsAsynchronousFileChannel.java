@@ -82,8 +82,8 @@ final class ScoutfsAsynchronousFileChannel extends AsynchronousFileChannel {
 
     private Callable<FileLock> locking(long position, long size, boolean shared) {
         try {
-            FileLock lock = tryLock(position, size, shared);
-            return () -> lock;
+            ScoutfsFileLock lock = reserve(position, size, shared);
+            return outstanding(() -> file.await(lock));
         } catch (IOException e) {
             return new Failed<>(e);
         }
@@ -147,9 +147,13 @@ final class ScoutfsAsynchronousFileChannel extends AsynchronousFileChannel {
     }
 
     @Override
-    public FileLock tryLock(long position, long size, boolean shared) throws IOException {
+    public @Nullable FileLock tryLock(long position, long size, boolean shared) throws IOException {
+        return file.attempt(reserve(position, size, shared));
+    }
+
+    private ScoutfsFileLock reserve(long position, long size, boolean shared) throws ClosedChannelException {
         file.checkLock(shared);
-        return ScoutfsFileLock.lock(file.key(), new ScoutfsFileLock(this, file.key(), position, size, shared));
+        return new ScoutfsFileLock(this, file.handle(), position, size, shared).reserve();
     }
 
     @Override
@@ -176,7 +180,6 @@ final class ScoutfsAsynchronousFileChannel extends AsynchronousFileChannel {
     /** Also ends what is under way. */
     @Override
     public void close() throws IOException {
-        ScoutfsFileLock.releaseAll(this, file.key());
         file.close();
     }
 }

@@ -400,17 +400,69 @@ final class ScoutfsFileChannel extends FileChannel {
         if (Thread.currentThread().isInterrupted()) {
             throw new FileLockInterruptionException();
         }
-        return tryLock(from, size, shared);
+        checkLock(shared);
+        return await(new ScoutfsFileLock(this, handle, from, size, shared).reserve());
     }
 
-    /**
-     * Only this JVM knows of the locks: one that can be had is had at once, and one that overlaps is the caller's
-     * mistake.
-     */
     @Override
-    public FileLock tryLock(long from, long size, boolean shared) throws IOException {
+    public @Nullable FileLock tryLock(long from, long size, boolean shared) throws IOException {
         checkLock(shared);
-        return ScoutfsFileLock.lock(handle.key(), new ScoutfsFileLock(this, handle.key(), from, size, shared));
+        return attempt(new ScoutfsFileLock(this, handle, from, size, shared).reserve());
+    }
+
+    /** Takes a reserved lock when it is free. An interrupt closes the channel. */
+    FileLock await(ScoutfsFileLock lock) throws IOException {
+        boolean taken = false;
+        try {
+            ask(() -> handle.lock(lock.range(), true) ? 1 : 0);
+            checkStillOpen();
+            taken = true;
+            return lock;
+        } catch (ClosedByInterruptException e) {
+            FileLockInterruptionException interrupted = new FileLockInterruptionException();
+            interrupted.initCause(e);
+            throw interrupted;
+        } finally {
+            if (!taken) {
+                lock.end();
+            }
+        }
+    }
+
+    /** Takes a reserved lock if it is free. As in the JDK, an interrupt changes nothing. */
+    @Nullable
+    FileLock attempt(ScoutfsFileLock lock) throws IOException {
+        boolean taken = false;
+        boolean interrupted = false;
+        try {
+            while (true) {
+                interrupted |= Thread.interrupted();
+                try {
+                    boolean free = handle.lock(lock.range(), false);
+                    checkStillOpen();
+                    taken = free;
+                    return free ? lock : null;
+                } catch (FsException e) {
+                    if (e.errno() != Errno.EINTR) {
+                        throw Failures.of(e, path);
+                    }
+                }
+            }
+        } finally {
+            if (!taken) {
+                lock.end();
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** A close may have given up the channel's locks just before this one came. */
+    private void checkStillOpen() throws AsynchronousCloseException {
+        if (!isOpen()) {
+            throw new AsynchronousCloseException();
+        }
     }
 
     void checkLock(boolean shared) throws ClosedChannelException {
@@ -421,13 +473,13 @@ final class ScoutfsFileChannel extends FileChannel {
         }
     }
 
-    FileKey key() {
-        return handle.key();
+    Handle handle() {
+        return handle;
     }
 
     @Override
     protected void implCloseChannel() {
-        ScoutfsFileLock.releaseAll(this, handle.key());
+        ScoutfsFileLock.releaseAll(handle);
         handle.close();
         last = null;
     }

@@ -2,7 +2,6 @@ package org.scoutfs.nio;
 
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
-import java.nio.channels.Channel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,26 +9,30 @@ import java.nio.channels.OverlappingFileLockException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.scoutfs.format.wire.RangeLock;
 
 /**
- * A lock of part of a file, held for the whole JVM, whichever mount of the volume the file was opened through. Nobody
- * outside knows of it.
+ * A lock of part of a file. To other mounts it is a lock of fcntl(2). Within this JVM locks must not overlap, whichever
+ * mount of the volume the file was opened through.
  */
 final class ScoutfsFileLock extends FileLock {
-    /** Lists are replaced, never changed. */
+    /** Those that are held or waited for. Lists are replaced, never changed. */
     private static final ConcurrentHashMap<FileKey, List<ScoutfsFileLock>> HELD = new ConcurrentHashMap<>();
 
-    private final FileKey file;
+    /** Each lock is its own owner, far from the handles that FUSE gives on the same mount. */
+    private static final AtomicLong LAST_OWNER = new AtomicLong(1L << 62);
+
+    private final Handle file;
+    private final long owner = LAST_OWNER.incrementAndGet();
     private volatile boolean released;
 
-    ScoutfsFileLock(FileChannel channel, FileKey file, long position, long size, boolean shared) {
+    ScoutfsFileLock(FileChannel channel, Handle file, long position, long size, boolean shared) {
         super(channel, position, sizeOf(position, size), shared);
         this.file = file;
     }
 
-    ScoutfsFileLock(AsynchronousFileChannel channel, FileKey file, long position, long size, boolean shared) {
+    ScoutfsFileLock(AsynchronousFileChannel channel, Handle file, long position, long size, boolean shared) {
         super(channel, position, sizeOf(position, size), shared);
         this.file = file;
     }
@@ -39,33 +42,51 @@ final class ScoutfsFileLock extends FileLock {
         return size == 0 ? Long.MAX_VALUE - Math.max(0, position) : size;
     }
 
-    /** @throws OverlappingFileLockException if this JVM has a lock that overlaps, of whatever kind */
-    static FileLock lock(FileKey file, ScoutfsFileLock lock) {
-        HELD.compute(file, (_, held) -> {
+    /**
+     * Enters it among those of this JVM, before it is asked for.
+     *
+     * @throws OverlappingFileLockException if one of them overlaps, of whatever kind
+     */
+    ScoutfsFileLock reserve() {
+        HELD.compute(file.key(), (_, held) -> {
             List<ScoutfsFileLock> more = new ArrayList<>(held == null ? List.of() : held);
-            if (more.stream().anyMatch(other -> other.overlaps(lock.position(), lock.size()))) {
+            if (more.stream().anyMatch(other -> other.overlaps(position(), size()))) {
                 throw new OverlappingFileLockException();
             }
-            more.add(lock);
+            more.add(this);
             return more;
         });
-        return lock;
+        return this;
     }
 
-    static void releaseAll(Channel channel, FileKey file) {
-        HELD.computeIfPresent(file, (_, held) -> without(held, lock -> channel.equals(lock.acquiredBy())));
+    RangeLock range() {
+        boolean toTheEnd = size() == 0 || position() + size() == Long.MAX_VALUE;
+        return new RangeLock(
+                owner, false, !isShared(), position(), toTheEnd ? Long.MAX_VALUE : position() + size() - 1);
     }
 
-    private static @Nullable List<ScoutfsFileLock> without(
-            List<ScoutfsFileLock> held, Predicate<ScoutfsFileLock> gone) {
-        List<ScoutfsFileLock> rest = new ArrayList<>(held);
-        rest.removeIf(gone);
-        return rest.isEmpty() ? null : rest;
+    static void releaseAll(Handle file) {
+        for (ScoutfsFileLock lock : HELD.getOrDefault(file.key(), List.of())) {
+            if (file.equals(lock.file)) {
+                lock.end();
+            }
+        }
+    }
+
+    /** Gives up the lock, or its reservation. May be repeated. */
+    void end() {
+        released = true;
+        file.unlock(owner);
+        HELD.computeIfPresent(file.key(), (_, held) -> {
+            List<ScoutfsFileLock> rest = new ArrayList<>(held);
+            rest.remove(this);
+            return rest.isEmpty() ? null : rest;
+        });
     }
 
     @Override
     public boolean isValid() {
-        return !released && acquiredBy().isOpen();
+        return !released && acquiredBy().isOpen() && file.keepsLocks();
     }
 
     @Override
@@ -73,7 +94,6 @@ final class ScoutfsFileLock extends FileLock {
         if (!acquiredBy().isOpen()) {
             throw new ClosedChannelException();
         }
-        released = true;
-        HELD.computeIfPresent(file, (_, held) -> without(held, this::equals));
+        end();
     }
 }

@@ -10,8 +10,10 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.ClientTarget;
 import org.scoutfs.client.ReportsTarget;
+import org.scoutfs.filelock.MountNoticesTarget;
 import org.scoutfs.net.FramesTarget;
 import org.scoutfs.quorum.ElectionTarget;
+import org.scoutfs.server.LeaderNoticesTarget;
 import org.scoutfs.server.LeaderTarget;
 
 /** All targets. Also the class that Jazzer calls, in a JVM of its own. */
@@ -22,6 +24,8 @@ public enum FuzzTargets {
     REPORTS(new ReportsTarget(), 20_000),
     LEADER(new LeaderTarget(), 400),
     CLIENT(new ClientTarget(), 1_000),
+    LEADER_NOTICES(new LeaderNoticesTarget(), 10_000),
+    MOUNT_NOTICES(new MountNoticesTarget(), 5_000),
     ELECTION(new ElectionTarget(), 1_000);
 
     /** Kept, or the logger would forget its level. */

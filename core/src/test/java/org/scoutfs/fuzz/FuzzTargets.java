@@ -3,11 +3,12 @@ package org.scoutfs.fuzz;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.scoutfs.client.ClientTarget;
 import org.scoutfs.client.ReportsTarget;
 import org.scoutfs.filelock.MountNoticesTarget;
@@ -19,28 +20,40 @@ import org.scoutfs.server.LeaderTarget;
 /** All targets. Also the class that Jazzer calls, in a JVM of its own. */
 @SuppressWarnings("ImmutableEnumChecker") // targets have no state
 public enum FuzzTargets {
-    PAYLOADS(new PayloadsTarget(), 60_000),
-    FRAMES(new FramesTarget(), 5_000),
-    REPORTS(new ReportsTarget(), 20_000),
-    LEADER(new LeaderTarget(), 400),
-    CLIENT(new ClientTarget(), 1_000),
-    LEADER_NOTICES(new LeaderNoticesTarget(), 10_000),
-    MOUNT_NOTICES(new MountNoticesTarget(), 5_000),
-    ELECTION(new ElectionTarget(), 1_000);
+    PAYLOADS(new PayloadsTarget(), Group.PARTS),
+    FRAMES(new FramesTarget(), Group.PARTS),
+    REPORTS(new ReportsTarget(), Group.PARTS),
+    LEADER_NOTICES(new LeaderNoticesTarget(), Group.PARTS),
+    MOUNT_NOTICES(new MountNoticesTarget(), Group.PARTS),
+    LEADER(new LeaderTarget(), Group.HOSTS),
+    CLIENT(new ClientTarget(), Group.HOSTS),
+    ELECTION(new ElectionTarget(), Group.HOSTS);
+
+    /** Targets of similar speed share a JVM: Jazzer takes seconds to start. */
+    enum Group {
+        /** Less than a millisecond for an input. */
+        PARTS(30_000),
+        HOSTS(1_200);
+
+        /** Inputs in the slow tier. */
+        final int runs;
+
+        Group(int runs) {
+            this.runs = runs;
+        }
+    }
 
     /** Kept, or the logger would forget its level. */
     private static final Logger LOG = Logger.getLogger("org.scoutfs");
 
-    private static @Nullable FuzzTargets fuzzed;
+    private static List<FuzzTargets> fuzzed = List.of();
 
     final FuzzTarget target;
+    final Group group;
 
-    /** Inputs in the slow tier: some seconds' worth. */
-    final int runs;
-
-    FuzzTargets(FuzzTarget target, int runs) {
+    FuzzTargets(FuzzTarget target, Group group) {
         this.target = target;
-        this.runs = runs;
+        this.group = group;
     }
 
     /** Inputs that once found a mistake. */
@@ -56,10 +69,17 @@ public enum FuzzTargets {
 
     public static void fuzzerInitialize(String[] arguments) {
         LOG.setLevel(Level.OFF);
-        fuzzed = valueOf(arguments[0]);
+        fuzzed = Stream.of(arguments).map(FuzzTargets::valueOf).toList();
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
-        fuzzed.target.run(input);
+        if (input.length > 0) {
+            chosen(fuzzed, input).target.run(Arrays.copyOfRange(input, 1, input.length));
+        }
+    }
+
+    /** The first byte of the fuzzer's input chooses the target, which gets the rest. */
+    static FuzzTargets chosen(List<FuzzTargets> targets, byte[] input) {
+        return targets.get((input[0] & 0xff) % targets.size());
     }
 }

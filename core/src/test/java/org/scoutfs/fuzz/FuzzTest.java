@@ -2,6 +2,8 @@ package org.scoutfs.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.testing.Needs;
 
 /**
- * Runs Jazzer on each target, in a child JVM: its agent rewrites classes, and it ends the process when it is done.
+ * Runs Jazzer on each group of targets, in a child JVM: its agent rewrites classes, and it ends the process when it is
+ * done.
  *
- * <p>{@code -Dscoutfs.fuzz_seconds} gives each target a time in place of its number of runs, {@code -Dscoutfs.fuzz}
+ * <p>{@code -Dscoutfs.fuzz_seconds} gives each group a time in place of its number of runs, {@code -Dscoutfs.fuzz}
  * names a single target.
  */
 @Tag("slow")
@@ -34,25 +37,27 @@ class FuzzTest {
             .map(name -> "org.scoutfs." + name + ".**")
             .collect(Collectors.joining(":"));
 
-    static Stream<FuzzTargets> targets() {
+    static Stream<List<FuzzTargets>> groups() {
         String only = System.getProperty("scoutfs.fuzz");
-        return only == null ? Stream.of(FuzzTargets.values()) : Stream.of(FuzzTargets.valueOf(only));
+        if (only != null) {
+            return Stream.of(List.of(FuzzTargets.valueOf(only)));
+        }
+        return Stream.of(FuzzTargets.Group.values())
+                .map(group -> Stream.of(FuzzTargets.values())
+                        .filter(target -> target.group == group)
+                        .toList());
     }
 
     @ParameterizedTest
-    @MethodSource("targets")
-    void findsNothing(FuzzTargets target, @TempDir Path dir) throws Exception {
+    @MethodSource("groups")
+    void findsNothing(List<FuzzTargets> targets, @TempDir Path dir) throws Exception {
         Needs.machine(Set.of("amd64", "aarch64").contains(System.getProperty("os.arch")), "x86-64 or arm64 for Jazzer");
-        System.out.println("fuzzing " + target + " with seed " + SEED);
+        System.out.println("fuzzing " + targets + " with seed " + SEED);
         Path corpus = Files.createDirectory(dir.resolve("corpus"));
-        List<byte[]> inputs = new ArrayList<>(target.target.seeds());
-        inputs.addAll(target.findings());
-        for (int i = 0; i < inputs.size(); i++) {
-            Files.write(corpus.resolve("seed-" + i), inputs.get(i));
-        }
+        writeCorpus(targets, corpus);
         Path log = dir.resolve("log");
         Path finding = dir.resolve("finding");
-        Process jazzer = new ProcessBuilder(command(target, dir, corpus, finding))
+        Process jazzer = new ProcessBuilder(command(targets, dir, corpus, finding))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -69,14 +74,31 @@ class FuzzTest {
         String output = String.join("\n", lines);
         System.out.println(output);
         if (Files.exists(finding)) {
+            byte[] input = Files.readAllBytes(finding);
             throw new AssertionError("a line for findings.txt:\n%s %s\n%s"
-                    .formatted(target, HexFormat.of().formatHex(Files.readAllBytes(finding)), output));
+                    .formatted(
+                            FuzzTargets.chosen(targets, input),
+                            HexFormat.of().formatHex(input, 1, input.length),
+                            output));
         }
         assertThat(jazzer.exitValue()).as(output).isZero();
         assertThat(output).as("coverage guides the fuzzer").containsPattern("DONE +cov: \\d{2,}");
     }
 
-    private static List<String> command(FuzzTargets target, Path dir, Path corpus, Path finding) {
+    private static void writeCorpus(List<FuzzTargets> targets, Path corpus) throws IOException {
+        for (FuzzTargets target : targets) {
+            List<byte[]> inputs = new ArrayList<>(target.target.seeds());
+            inputs.addAll(target.findings());
+            for (int i = 0; i < inputs.size(); i++) {
+                ByteBuffer input = ByteBuffer.allocate(1 + inputs.get(i).length)
+                        .put((byte) targets.indexOf(target))
+                        .put(inputs.get(i));
+                Files.write(corpus.resolve(target + "-" + i), input.array());
+            }
+        }
+    }
+
+    private static List<String> command(List<FuzzTargets> targets, Path dir, Path corpus, Path finding) {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
@@ -93,14 +115,14 @@ class FuzzTest {
                 System.getProperty("java.class.path"),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + FuzzTargets.class.getName(),
-                "--target_args=" + target,
+                "--target_args=" + targets.stream().map(Enum::name).collect(Collectors.joining(" ")),
                 "--instrumentation_includes=" + GUIDES,
                 "--custom_hook_includes=" + GUIDES,
                 "--mutator_framework=false",
                 "--reproducer_path=" + dir,
                 "-exact_artifact_path=" + finding,
                 "-seed=" + SEED,
-                SECONDS > 0 ? "-max_total_time=" + SECONDS : "-runs=" + target.runs,
+                SECONDS > 0 ? "-max_total_time=" + SECONDS : "-runs=" + targets.getFirst().group.runs,
                 "-max_len=4096",
                 "-timeout=120",
                 // It would read the corpus again every second, and a seed would not repeat a run.

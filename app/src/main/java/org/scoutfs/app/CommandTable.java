@@ -25,6 +25,7 @@ import org.scoutfs.app.mounted.VolumeCommands;
 import org.scoutfs.app.offline.CheckCommands;
 import org.scoutfs.app.offline.ImageCommand;
 import org.scoutfs.app.offline.MkfsCommand;
+import org.scoutfs.app.offline.SecureCommand;
 import org.scoutfs.app.offline.SuperBlockCommands;
 import org.scoutfs.app.print.PrintCommand;
 import org.scoutfs.app.quota.QuotaCommand;
@@ -55,6 +56,7 @@ enum CommandTable {
     CHECK(Group.CORE, "check", CheckCommands.Check.class),
     SCRUB(Group.CORE, "scrub", ScrubCommand.class),
     REPAIR(Group.CORE, "repair", CheckCommands.Repair.class),
+    SECURE(Group.CORE, "secure", SecureCommand.class),
     CHANGE_FORMAT_VERSION(Group.CORE, "change-format-version", SuperBlockCommands.FormatVersionChange.class),
     CHANGE_QUORUM_CONFIG(Group.CORE, "change-quorum-config", SuperBlockCommands.QuorumConfigChange.class),
     PREPARE_EMPTY_DATA_DEVICE(Group.CORE, "prepare-empty-data-device", SuperBlockCommands.EmptyDataDevice.class),

@@ -8,6 +8,7 @@ import java.util.List;
 import org.scoutfs.block.BlockCache;
 import org.scoutfs.block.CacheLimits;
 import org.scoutfs.block.MetaDevice;
+import org.scoutfs.block.SecretCopies;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Triggers;
 import org.scoutfs.device.BlockDevice;
@@ -88,6 +89,17 @@ public final class VolumeCheck {
         SuperBlock superBlock = new FixedBlocksCheck(meta, data, report).run();
         if (superBlock != null) {
             below(superBlock);
+            if (superBlock.isSecure()) {
+                secret(superBlock);
+            }
+        }
+    }
+
+    /** Last, so that it does not count as damage of structures, which would keep a repair from mending others. */
+    private void secret(SuperBlock superBlock) {
+        SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());
+        if (!copies.areSound()) {
+            report.found(copies.problem());
         }
     }
 

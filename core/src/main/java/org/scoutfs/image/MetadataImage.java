@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.check.CheckProgress;
 import org.scoutfs.check.FreeBlocks;
 import org.scoutfs.device.BlockDevice;
@@ -18,11 +19,13 @@ import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.SuperBlockCheck;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.NewSecret;
 import org.scoutfs.host.Uninterruptibly;
 
 /**
  * Copies the metadata of a volume that nobody has mounted. Free blocks and blocks of zeros are not written, so that a
  * sparse file takes little more than what is in use. The super block comes last: what was not finished is no volume.
+ * The copy of a secure volume is secure with a secret of its own; the original's is never read.
  */
 public final class MetadataImage {
     /** Blocks that a thread takes at a time. */
@@ -65,6 +68,10 @@ public final class MetadataImage {
                 long offset = VolumeLayout.smallOffset(VolumeLayout.quorumBlkno(slot));
                 from.read(offset, quorum);
                 to.write(offset, quorum);
+            }
+            SuperBlock found = SuperBlock.read(superBlock, 0);
+            if (found.isSecure()) {
+                SecureSwitch.writeSecret(to, found.fsid(), NewSecret.generate());
             }
             to.flush();
             if (obscured) {

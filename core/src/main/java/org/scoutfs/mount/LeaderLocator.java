@@ -13,8 +13,10 @@ final class LeaderLocator implements ServerLocator {
     private final QuorumBlockFile blocks;
     private final QuorumConfig config;
     private final LeaderFinder finder;
+    private final SwitchWatch switches;
 
-    LeaderLocator(QuorumBlockFile blocks, QuorumConfig config) {
+    LeaderLocator(QuorumBlockFile blocks, QuorumConfig config, SwitchWatch switches) {
+        this.switches = switches;
         this.blocks = blocks;
         this.config = config;
         this.finder = new LeaderFinder(blocks, config);
@@ -23,6 +25,8 @@ final class LeaderLocator implements ServerLocator {
     @Override
     public @Nullable Location locate() throws FsException {
         LeaderFinder.Leader leader = finder.find();
+        // In this order: no switch is made while that leader runs.
+        switches.check();
         return leader == null ? null : new Location(leader.address(), leader.term());
     }
 

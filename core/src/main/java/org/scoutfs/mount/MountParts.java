@@ -52,6 +52,7 @@ final class MountParts {
 
     private final MountContext mount;
     private final TakeoverWatch takeover;
+    private final SwitchWatch switches;
     private final @Nullable Conversation conversation;
     private final @Nullable LockNotes lockNotes;
     private volatile boolean connecting;
@@ -70,6 +71,7 @@ final class MountParts {
         Ledger ledger = mount.ledger();
         this.conversation = ledger == null ? null : new Conversation(ledger);
         this.storage = new Storage(mount);
+        this.switches = new SwitchWatch(mount, storage);
         boolean done = false;
         try {
             this.membership = new Membership(mount, storage, fences);
@@ -119,7 +121,7 @@ final class MountParts {
 
     private ServerClient client(ClientEvents events) {
         ServerLocator locator =
-                new LeaderLocator(storage.quorumBlocks, mount.volume().quorumConfig());
+                new LeaderLocator(storage.quorumBlocks, mount.volume().quorumConfig(), switches);
         return new ServerClient(
                 mount.host(),
                 mount.identity(),
@@ -180,6 +182,7 @@ final class MountParts {
         client.start();
         srchWorker.start();
         awaitServer();
+        switches.joined();
         files.fileSystem.readRoot();
     }
 
@@ -343,6 +346,10 @@ final class MountParts {
     }
 
     private @Nullable FsException whyNoServer() {
+        FsException switched = switches.failure();
+        if (switched != null) {
+            return switched;
+        }
         FsException reason = membership.whyNoServer();
         return reason == null ? client.refusal() : reason;
     }

@@ -12,6 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;
@@ -20,8 +22,10 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MkfsImage;
 import org.scoutfs.format.MkfsParameters;
 import org.scoutfs.format.MkfsParameters.QuorumSlot;
+import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.format.VolumeSecret;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostRandom;
 import org.scoutfs.host.WallTime;
@@ -116,12 +120,25 @@ public final class NewVolume {
      * stable. What the devices held before goes first: if this is cut off, nothing is left that looks whole.
      */
     public static void write(BlockDevice meta, BlockDevice data, MkfsParameters parameters) throws IOException {
+        write(meta, data, parameters, null);
+    }
+
+    /** As the other. With a secret the volume is secure from its first moment. */
+    public static void write(
+            BlockDevice meta, BlockDevice data, MkfsParameters parameters, @Nullable VolumeSecret secret)
+            throws IOException {
         MkfsImage image = MkfsImage.of(parameters);
         for (BlockDevice device : List.of(meta, data)) {
             FormerContents.clear(device);
         }
         for (MkfsImage.Write write : image.blocks()) {
             apply(meta, data, write);
+        }
+        if (secret != null) {
+            SecureSwitch.writeSecret(meta, parameters.fsid(), secret);
+            SuperBlock marked = SuperBlock.read(image.metaSuper().bytes(), 0);
+            marked.setSecure(true);
+            marked.writeBlock(image.metaSuper().bytes(), 0);
         }
         meta.flush();
         data.flush();

@@ -22,7 +22,9 @@ final class Storage implements AutoCloseable {
 
     final DeviceProbes health;
 
-    private final WatchedDevice meta;
+    /** For blocks outside of the format. */
+    final WatchedDevice meta;
+
     private final VolumeDevices devices;
 
     Storage(MountContext mount) {

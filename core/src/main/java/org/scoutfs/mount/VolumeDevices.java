@@ -55,6 +55,10 @@ record VolumeDevices(
                                 + "': name the other one");
             }
             VolumeDevices devices = check(meta, data);
+            String exposure = devices.secret == null ? null : SecretExposure.of(metaPath);
+            if (exposure != null) {
+                System.getLogger("org.scoutfs.mount").log(System.Logger.Level.WARNING, "{0}", exposure);
+            }
             done = true;
             return devices;
         } finally {

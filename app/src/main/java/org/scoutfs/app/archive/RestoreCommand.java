@@ -200,10 +200,15 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
             RestorePlan plan = RestorePlan.ofVolume(opened, catalog, state);
-            makeEmpty(former.formatVersion());
+            makeEmpty(former);
             return fill(host, plan, former, log);
         });
         run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
+        // Also of an open one: the lost volume may have been made secure after the restored state.
+        log.plain(
+                made.former.isSecure()
+                        ? "the new volume is secure, with a new secret"
+                        : "the new volume is open, as the former was at that time: see 'scoutfs secure'");
         log.plain(summary(made.result));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
@@ -272,16 +277,19 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
     }
 
-    private void makeEmpty(long formatVersion) throws FsException {
+    private void makeEmpty(SuperBlock former) throws FsException {
         List<String> words = new ArrayList<>(List.of(
                 "-Q",
                 VolumeFromStore.temporarySlot(),
                 "-V",
-                Long.toString(formatVersion),
+                Long.toString(former.formatVersion()),
                 NameText.of(devices.getFirst()),
                 NameText.of(devices.getLast())));
         if (force || formatted) {
             words.add("--force");
+        }
+        if (former.isSecure()) {
+            words.add("--secure");
         }
         if (allowSmall) {
             words.add("--allow-small-size");

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The copy has no contents of files. 'scoutfs print FILE', 'scoutfs check FILE' and 'scoutfs repair FILE'"
-                    + " work on it.",
+                    + " work on it. The copy of a secure volume gets a secret of its own.",
             "With --obscure, names of files and attributes become others of the same length and hash, and values of"
                 + " attributes and targets of symbolic links are overwritten. Names of less than 10 bytes stay: their"
                 + " hash tells them anyway. So do all numbers: owners, sizes, times, addresses of mounts. Search files"

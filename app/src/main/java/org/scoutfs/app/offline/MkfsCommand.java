@@ -21,6 +21,7 @@ import org.scoutfs.format.MkfsParameters;
 import org.scoutfs.format.MkfsParameters.QuorumSlot;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.VolumeOptions;
+import org.scoutfs.host.NewSecret;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.NewVolume;
 import picocli.CommandLine.Command;
@@ -86,6 +87,13 @@ public final class MkfsCommand extends OfflineCommand {
             description = "Overwrite a device that appears to hold something.")
     private boolean force;
 
+    @Option(
+            names = "--secure",
+            description =
+                    "Admit only hosts that can read the metadata device, and encrypt their connections. The kernel"
+                            + " module cannot mount such a volume. See 'scoutfs secure'.")
+    private boolean secure;
+
     @Override
     public Integer call() throws FsException, IOException {
         if (slotTexts.isEmpty()) {
@@ -119,13 +127,17 @@ public final class MkfsCommand extends OfflineCommand {
             for (FileDevice device : devices) {
                 FormerEnd.clear(device);
             }
-            NewVolume.write(meta, data, parameters);
-            new VolumeSummary(out(), "Created scoutfs filesystem:")
+            NewVolume.write(meta, data, parameters, secure ? NewSecret.generate() : null);
+            VolumeSummary summary = new VolumeSummary(out(), "Created scoutfs filesystem:")
                     .devices(metaPath, dataPath)
                     .ids(parameters.fsid(), parameters.uuid())
                     .line("format version:", parameters.formatVersion())
                     .sizes(parameters.totalMetaBlocks(), parameters.totalDataBlocks())
                     .quorum(QuorumSlotText.config(parameters.slots(), 1));
+            if (secure) {
+                summary.line("secure:", "yes");
+                SecureCommand.warnIfExposed(metaPath, err());
+            }
         }
         for (FileDevice device : devices) {
             FormerEnd.forgetPartitions(device, err());

@@ -47,8 +47,12 @@ final class OfflineDevices {
      * @throws FsException EBUSY while it is mounted
      */
     static FileDevice open(String role, Path path, Access access) throws FsException {
+        return open(role, path, access, Sharing.EXCLUSIVE);
+    }
+
+    static FileDevice open(String role, Path path, Access access, Sharing sharing) throws FsException {
         try {
-            return FileDevice.open(path, access, Sharing.EXCLUSIVE);
+            return FileDevice.open(path, access, sharing);
         } catch (DeviceException e) {
             throw DeviceErrors.notOpened(role + " device", path, e);
         }

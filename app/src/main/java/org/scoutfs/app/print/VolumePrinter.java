@@ -143,6 +143,9 @@ public final class VolumePrinter {
         printHeader(block);
         out.format("  fmt_vers %s uuid %s%n", superBlock.formatVersion(), superBlock.uuid());
         out.format("  flags: 0x%016x%n", superBlock.flags());
+        if (superBlock.isSecure()) {
+            out.format("  secure: yes%n");
+        }
         out.format(
                 "  next_ino %s inode_count %s seq %s%n",
                 superBlock.nextIno(), superBlock.inodeCount(), superBlock.seq());

@@ -90,11 +90,16 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
             return local.stream().anyMatch(MountFacts::isExclusive);
         }
 
+        boolean isSecure() {
+            return local.stream().anyMatch(MountFacts::isSecure);
+        }
+
         @Override
         public void fields(FieldSink to) {
             to.text("fsid", fsid());
             to.text("leader", leader());
             to.flag("exclusive", isExclusive());
+            to.flag("secure", isSecure());
             to.texts("mountpoints", mountPoints());
             if (metadata != null) {
                 to.unsigned("metadata_size_bytes", metadata.size);

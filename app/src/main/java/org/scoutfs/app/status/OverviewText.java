@@ -46,7 +46,7 @@ final class OverviewText {
         line("");
         line("volume " + volume.fsid() + " on " + String.join(", ", volume.mountPoints()) + ": "
                 + (volume.leader().isEmpty() ? "no leader" : volume.leader() + " leads")
-                + (volume.isExclusive() ? ", mounted exclusively" : ""));
+                + (volume.isExclusive() ? ", mounted exclusively" : "") + (volume.isSecure() ? ", secure" : ""));
         line("  data      " + space(volume.data()));
         line("  metadata  " + space(volume.metadata()));
         for (MountFacts mount : volume.local()) {

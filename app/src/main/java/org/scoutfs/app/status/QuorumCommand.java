@@ -84,6 +84,9 @@ public final class QuorumCommand extends CommandWithHelp implements Runnable {
             slots.forEach(slot -> rows.add(slot.cells()));
             StringBuilder text = new StringBuilder(volume.heading()).append(Columns.rightAligned(rows));
             slots.forEach(slot -> text.append(slot.note()));
+            if (volume.secure()) {
+                text.append("the volume is secure: only hosts that can read its metadata device take part\n");
+            }
             members.forEach(mount -> text.append(
                     "\n" + mount.ident() + " on " + mount.mountPoint() + "\n" + mount.get("quorum/status") + "\n"));
             return text.toString();
@@ -99,6 +102,7 @@ public final class QuorumCommand extends CommandWithHelp implements Runnable {
                 to.unsigned("leader_term", leader.term());
             }
             to.unsigned("quorum_config_version", volume.config().version());
+            to.flag("secure", volume.secure());
             to.rows("slots", slots);
             to.rows("members", members.stream().map(VolumeRow::member).toList());
         }

@@ -44,8 +44,19 @@ public record VolumeState(
         QuorumConfig config,
         Map<Integer, QuorumBlock> slots,
         Map<Long, MountedClient> clients,
-        LeaderFinder.@Nullable Leader leader) {
+        LeaderFinder.@Nullable Leader leader,
+        boolean secure) {
     private static final long TIMEOUT_MS = 2_000;
+
+    /** Of an open volume. */
+    public VolumeState(
+            long fsid,
+            QuorumConfig config,
+            Map<Integer, QuorumBlock> slots,
+            Map<Long, MountedClient> clients,
+            LeaderFinder.@Nullable Leader leader) {
+        this(fsid, config, slots, clients, leader, false);
+    }
 
     /** All mounts of this host. */
     static List<MountFacts> mounts() throws FsException {
@@ -170,7 +181,8 @@ public record VolumeState(
     }
 
     private static VolumeState of(Roster roster) {
-        return new VolumeState(roster.fsid(), roster.config(), roster.slots(), roster.clients(), roster.leader());
+        return new VolumeState(
+                roster.fsid(), roster.config(), roster.slots(), roster.clients(), roster.leader(), roster.secure());
     }
 
     /**

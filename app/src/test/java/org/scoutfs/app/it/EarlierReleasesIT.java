@@ -158,6 +158,43 @@ class EarlierReleasesIT {
         }
     }
 
+    @Test
+    void anEarlierReleaseRefusesASecureVolumeAndChangesNothing() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            String meta = volume.meta().toString();
+            String data = volume.data().toString();
+            List<String> old = List.of("env", JAVA, earlier);
+            String options = "quorum_slot_nr=0,metadev_path=" + meta;
+            List<String> mount = with(
+                    old,
+                    "mount",
+                    "--log=" + volume.log(),
+                    "-o",
+                    options,
+                    data,
+                    volume.mountPoint().toString());
+            Programs.scoutfs("secure", "on", "-F", meta);
+            List<String> lastWrites = List.of("stat", "-c", "%y", meta, data);
+            String before = Programs.succeed(10, lastWrites);
+
+            for (List<String> command : List.of(
+                    mount,
+                    with(old, "repair", "--apply", "--undo-file", dir + "/undo", meta, data),
+                    with(old, "image", meta, dir + "/image"),
+                    with(old, "change-quorum-config", "-F", "-Q", "0,127.0.0.1," + PORT, meta))) {
+                Programs.Result refused = Programs.run(120, command);
+                assertThat(refused.exitCode()).as(refused.output()).isNotZero();
+                assertThat(refused.output()).contains("outside of supported version range");
+            }
+            assertThat(Programs.succeed(10, lastWrites)).isEqualTo(before);
+
+            Programs.scoutfs("secure", "off", "-F", meta);
+            Programs.succeed(120, mount);
+            Unmount.unmount(volume.mountPoint(), Unmount.How.CLEAN, 60);
+            volume.check();
+        }
+    }
+
     private static List<String> with(List<String> words, String... more) {
         return Stream.concat(words.stream(), Stream.of(more)).toList();
     }

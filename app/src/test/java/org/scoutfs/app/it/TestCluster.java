@@ -60,12 +60,18 @@ final class TestCluster implements AutoCloseable {
 
     /** The same with options for each mount of its own. */
     static TestCluster create(Path directory, int port, int members, List<String> moreOptions) throws Exception {
+        return create(directory, port, members, moreOptions, List.of());
+    }
+
+    static TestCluster create(Path directory, int port, int members, List<String> moreOptions, List<String> mkfsOptions)
+            throws Exception {
         TestVolume volume = TestVolume.existing(directory);
         // Small, so that blocks come round again in long runs, which do not fill the disk then.
         // Each mount has more than 1 GiB of metadata in reserve.
         int gib = Math.max(16, 3 * moreOptions.size());
         Programs.shell(10, "truncate -s %dG '%s' '%s'".formatted(gib, volume.meta(), volume.data()));
         List<String> words = new ArrayList<>(List.of("mkfs", "--allow-small-size"));
+        words.addAll(mkfsOptions);
         for (int i = 0; i < members; i++) {
             words.addAll(List.of("-Q", i + ",127.0.0.1," + (port + i)));
         }
@@ -108,6 +114,12 @@ final class TestCluster implements AutoCloseable {
         ProcessHandle daemon = LocalMounts.daemonOf(mountPoint(i));
         assertThat(daemon).as("daemon of %s", mountPoint(i)).isNotNull();
         daemons[i] = daemon;
+    }
+
+    /** Hands the mount to a new daemon. */
+    void restart(int i) throws FsException, IOException, InterruptedException {
+        Programs.scoutfs("restart", mountPoint(i).toString());
+        daemons[i] = LocalMounts.daemonOf(mountPoint(i));
     }
 
     /** Unmounts and waits until the daemon has left the cluster. */

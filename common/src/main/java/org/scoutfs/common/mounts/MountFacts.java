@@ -95,6 +95,11 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
         return List.of(get("options").split(",")).contains("exclusive");
     }
 
+    /** Whether its volume is secure; false if the roster was not read. */
+    public boolean isSecure() {
+        return get(Roster.FILE).lines().anyMatch(Roster.SECURE::equals);
+    }
+
     /** 0 if there is none of this name. */
     public long figure(String name) {
         return figures.getOrDefault(name, 0L);

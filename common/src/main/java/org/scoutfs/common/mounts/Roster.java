@@ -33,20 +33,34 @@ import org.scoutfs.quorum.LeaderFinder;
  * @param slots quorum blocks of the slots that are configured, by number
  * @param clients all mounts that have not left, by rid
  * @param leader where a server may be running; null if there is none
+ * @param secure whether the volume is
  */
 public record Roster(
         long fsid,
         QuorumConfig config,
         Map<Integer, QuorumBlock> slots,
         Map<Long, MountedClient> clients,
-        LeaderFinder.@Nullable Leader leader) {
+        LeaderFinder.@Nullable Leader leader,
+        boolean secure) {
     /** The control file with {@link #text}. */
     public static final String FILE = "roster";
+
+    static final String SECURE = "secure";
 
     private static final long CACHE_BYTES = 16L << 20;
 
     /** Each attempt begins with a newer super block; servers write some per second. */
     private static final int ATTEMPTS = 10;
+
+    /** Of an open volume. */
+    public Roster(
+            long fsid,
+            QuorumConfig config,
+            Map<Integer, QuorumBlock> slots,
+            Map<Long, MountedClient> clients,
+            LeaderFinder.@Nullable Leader leader) {
+        this(fsid, config, slots, clients, leader, false);
+    }
 
     /**
      * Reads past the caches of any mount, so it also works for one that was forced down. The device stays open.
@@ -100,12 +114,14 @@ public record Roster(
                 found.quorumConfig(),
                 slots,
                 clients,
-                new LeaderFinder(quorum, found.quorumConfig()).find());
+                new LeaderFinder(quorum, found.quorumConfig()).find(),
+                found.isSecure());
     }
 
     /**
      * Lines {@code volume FSID CONFIG}, {@code slot NR BLOCK}, {@code mount RID ITEM} and {@code leader NR TERM}, all
-     * hexadecimal; the structures have the bytes that they have on the device.
+     * hexadecimal; the structures have the bytes that they have on the device. A secure volume has a line
+     * {@code secure}.
      */
     public String text() {
         StringBuilder text = new StringBuilder("volume %x %s\n".formatted(fsid, hex(QuorumConfig.SIZE, config::write)));
@@ -114,6 +130,9 @@ public record Roster(
                 text.append("mount %x %s\n".formatted(rid, hex(MountedClient.SIZE, client::write))));
         if (leader != null) {
             text.append("leader %x %x\n".formatted(leader.slot(), leader.term()));
+        }
+        if (secure) {
+            text.append(SECURE).append('\n');
         }
         return text.toString();
     }
@@ -129,6 +148,7 @@ public record Roster(
         Map<Integer, QuorumBlock> slots = new TreeMap<>();
         Map<Long, MountedClient> clients = new TreeMap<>(Long::compareUnsigned);
         LeaderFinder.Leader leader = null;
+        boolean secure = false;
         for (String line : text.split("\n")) {
             String[] words = line.split(" ");
             try {
@@ -143,13 +163,14 @@ public record Roster(
                         int slot = (int) number(words[1]);
                         leader = new LeaderFinder.Leader(slot, number(words[2]), config.slot(slot));
                     }
+                    case SECURE -> secure = true;
                     default -> {}
                 }
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new FsException(Errno.EINVAL, "the control file " + FILE + " has a malformed line: " + line, e);
             }
         }
-        return new Roster(fsid, config, slots, clients, leader);
+        return new Roster(fsid, config, slots, clients, leader, secure);
     }
 
     private static String hex(int sizeBytes, ObjLongConsumer<MemorySegment> write) {

@@ -1,0 +1,184 @@
+package org.scoutfs.app.offline;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import org.scoutfs.block.SecretCopies;
+import org.scoutfs.block.SecureSwitch;
+import org.scoutfs.common.Advice;
+import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.Sharing;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.SuperBlock;
+import org.scoutfs.host.NewSecret;
+import org.scoutfs.mount.SecretExposure;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code scoutfs secure}: spec/format/super-block.md#secure-volumes. */
+@Command(
+        name = "secure",
+        description = "Admit only hosts that can read the metadata device, and encrypt their connections.",
+        footer = {
+            "",
+            "The hosts of a secure volume prove to each other that they know a secret on its metadata device. The"
+                    + " kernel module and releases without this command cannot mount it.",
+            "A change that was cut short is finished by running the command again.",
+            "",
+            "Examples:",
+            "  scoutfs secure on -F /dev/vg/meta",
+            "  scoutfs secure status /dev/vg/meta"
+        },
+        subcommands = {
+            SecureCommand.On.class,
+            SecureCommand.Off.class,
+            SecureCommand.Renew.class,
+            SecureCommand.Status.class
+        })
+public final class SecureCommand extends CommandWithHelp implements Runnable {
+    @Override
+    public void run() {
+        throw mistake("name what to do: on, off, new-secret or status");
+    }
+
+    static void warnIfExposed(Path meta, PrintWriter err) {
+        String warning = SecretExposure.of(meta);
+        if (warning != null) {
+            err.println("warning: " + warning);
+        }
+    }
+
+    private static String line(SuperBlock superBlock, String state) {
+        return "volume %016x %s".formatted(superBlock.fsid(), state);
+    }
+
+    @Command
+    abstract static class Change extends OfflineCommand {
+        @Option(
+                names = {"-F", "--offline"},
+                required = true,
+                description = "Confirm that the volume is mounted nowhere. This must be given.")
+        @SuppressWarnings("UnusedVariable") // that it is there is all
+        private boolean offline;
+
+        /** @return the rest of a sentence that begins with the volume */
+        abstract String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException;
+
+        @Override
+        public final Integer call() throws FsException, IOException {
+            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE)) {
+                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+                try {
+                    out().println(line(superBlock, change(meta, superBlock)));
+                } catch (IOException e) {
+                    throw new FsException(
+                            Errno.EIO,
+                            "the change is not finished: " + e.getMessage()
+                                    + "; run the command again when the device works",
+                            e);
+                }
+            }
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "on",
+            description = "Make an unmounted volume secure. One that is secure keeps its secret, and a damaged copy of"
+                    + " that is written again.",
+            footer = {"", "Example:", "  scoutfs secure on -F /dev/vg/meta"})
+    static final class On extends Change {
+        @Override
+        String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+            String state = superBlock.isSecure() ? keep(meta, superBlock) : switchOn(meta, superBlock);
+            warnIfExposed(metaPath, err());
+            return state;
+        }
+
+        private static String switchOn(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+            OfflineDevices.requireUnused(meta, superBlock, "be made secure");
+            SecureSwitch.on(meta, NewSecret.generate());
+            return "is now secure";
+        }
+
+        /** Nothing changes for mounts, so those that have crashed are no obstacle. */
+        private static String keep(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+            SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());
+            if (copies.areSound()) {
+                meta.flush();
+                return "is secure already";
+            }
+            SecureSwitch.on(meta, copies.require());
+            return "is secure already, and its secret has two copies again";
+        }
+    }
+
+    @Command(
+            name = "off",
+            description = "Make an unmounted volume an open one, which every host that reaches its ports can join, and"
+                    + " erase its secret.",
+            footer = {"", "Example:", "  scoutfs secure off -F /dev/vg/meta"})
+    static final class Off extends Change {
+        @Override
+        String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+            if (superBlock.isSecure()) {
+                OfflineDevices.requireUnused(meta, superBlock, "be made an open one");
+            } else if (SecretCopies.read(meta, superBlock.fsid()).secret() == null) {
+                meta.flush();
+                return "is open already";
+            }
+            SecureSwitch.off(meta);
+            return "is now open";
+        }
+    }
+
+    @Command(
+            name = "new-secret",
+            description = "Replace the secret of an unmounted secure volume. Earlier copies of the metadata device"
+                    + " then admit no host.",
+            footer = {"", "Example:", "  scoutfs secure new-secret -F /dev/vg/meta"})
+    static final class Renew extends Change {
+        @Override
+        String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+            if (!superBlock.isSecure()) {
+                throw new FsException(
+                        Errno.EINVAL,
+                        line(superBlock, "is open and has no secret"),
+                        new Advice("'scoutfs secure on' makes it secure"));
+            }
+            // Only a mount cleans up after a crash, and without a secret there is none.
+            if (SecretCopies.read(meta, superBlock.fsid()).secret() != null) {
+                OfflineDevices.requireUnused(meta, superBlock, "get a new secret");
+            }
+            SecureSwitch.on(meta, NewSecret.generate());
+            warnIfExposed(metaPath, err());
+            return "has a new secret";
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = "Say whether a volume is secure or open. It may be mounted.",
+            footer = {"", "Example:", "  scoutfs secure status /dev/vg/meta"})
+    static final class Status extends OfflineCommand {
+        @Override
+        public Integer call() throws FsException, IOException {
+            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_ONLY, Sharing.SHARED)) {
+                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+                out().println(line(superBlock, superBlock.isSecure() ? "is secure" : "is open"));
+                if (superBlock.isSecure()) {
+                    SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());
+                    copies.require();
+                    if (!copies.areSound()) {
+                        err().println("warning: " + copies.problem());
+                    }
+                    warnIfExposed(metaPath, err());
+                }
+            }
+            return 0;
+        }
+    }
+}

@@ -41,6 +41,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.block.SecureSwitch;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.Sharing;
+import org.scoutfs.host.NewSecret;
 import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.mount.Mount;
 
@@ -62,6 +68,21 @@ class ScoutfsFileSystemTest {
                 "metadev_path", images.resolve("meta.img"),
                 "datadev_path", images.resolve("data.img").toString(),
                 "quorum_slot_nr", 0);
+    }
+
+    @Test
+    void aSecureVolumeNeedsNoSetting(@TempDir Path dir) throws Exception {
+        TestVolume.create(dir);
+        Path meta = dir.resolve("meta.img");
+        try (BlockDevice device = FileDevice.open(meta, Access.READ_WRITE, Sharing.EXCLUSIVE)) {
+            SecureSwitch.on(device, NewSecret.generate());
+        }
+        Map<String, Object> options =
+                Map.of("metadev_path", meta, "datadev_path", dir.resolve("data.img"), "quorum_slot_nr", 0);
+        try (FileSystem volume = FileSystems.newFileSystem(PLAIN, options)) {
+            assertThat(Files.readString(Files.writeString(volume.getPath("/f"), "kept")))
+                    .isEqualTo("kept");
+        }
     }
 
     @Test

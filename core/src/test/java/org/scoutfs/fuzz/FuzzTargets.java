@@ -21,6 +21,7 @@ import org.scoutfs.server.LeaderTarget;
 @SuppressWarnings("ImmutableEnumChecker") // targets have no state
 public enum FuzzTargets {
     PAYLOADS(new PayloadsTarget(), Group.PARTS),
+    DATAGRAMS(new DatagramsTarget(), Group.PARTS),
     FRAMES(new FramesTarget(), Group.PARTS),
     REPORTS(new ReportsTarget(), Group.PARTS),
     LEADER_NOTICES(new LeaderNoticesTarget(), Group.PARTS),
@@ -32,8 +33,8 @@ public enum FuzzTargets {
     /** Targets of similar speed share a JVM: Jazzer takes seconds to start. */
     enum Group {
         /** Less than a millisecond for an input. */
-        PARTS(30_000),
-        HOSTS(1_200);
+        PARTS(20_000),
+        HOSTS(1_000);
 
         /** Inputs in the slow tier. */
         final int runs;

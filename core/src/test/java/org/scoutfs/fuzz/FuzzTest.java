@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.testing.Needs;
 
@@ -83,6 +84,27 @@ class FuzzTest {
         }
         assertThat(jazzer.exitValue()).as(output).isZero();
         assertThat(output).as("coverage guides the fuzzer").containsPattern("DONE +cov: \\d{2,}");
+    }
+
+    /** A short run of the fuzzer seldom hits the one value of one byte that a wrong bound lets through. */
+    @ParameterizedTest
+    @EnumSource(names = {"PAYLOADS", "DATAGRAMS"})
+    void noSingleByteOfASeedBreaksADecoder(FuzzTargets target) {
+        for (byte[] seed : target.target.seeds()) {
+            // Longer seeds are structures of the format, whose readers check nothing.
+            for (int i = 0; i < Math.min(seed.length, 161) * 256; i++) {
+                byte[] input = seed.clone();
+                input[i / 256] = (byte) i;
+                try {
+                    target.target.run(input);
+                } catch (Exception | AssertionError e) {
+                    throw new AssertionError(
+                            "a line for findings.txt:\n" + target + " "
+                                    + HexFormat.of().formatHex(input),
+                            e);
+                }
+            }
+        }
     }
 
     private static void writeCorpus(List<FuzzTargets> targets, Path corpus) throws IOException {

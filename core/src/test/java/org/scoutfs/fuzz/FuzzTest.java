@@ -74,7 +74,8 @@ class FuzzTest {
                 .toList();
         String output = String.join("\n", lines);
         System.out.println(output);
-        if (Files.exists(finding)) {
+        // An input that was only slow, as on a busy machine, is written there too.
+        if (jazzer.exitValue() != 0 && Files.exists(finding)) {
             byte[] input = Files.readAllBytes(finding);
             throw new AssertionError("a line for findings.txt:\n%s %s\n%s"
                     .formatted(

@@ -204,6 +204,17 @@ public final class FileLocks implements FileLockHandler {
         });
     }
 
+    /** After {@link #shutdown}: gives up the locks that programs have left behind. */
+    public void releaseAll() {
+        locked(() -> {
+            for (LockedFile file : table.all()) {
+                if (ranges.release(file, _ -> true)) {
+                    table.released(file);
+                }
+            }
+        });
+    }
+
     /** Whether the mount has ended, so that other hosts may have its locks. */
     public boolean hasEnded() {
         return ended;

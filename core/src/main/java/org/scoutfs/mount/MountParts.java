@@ -275,6 +275,8 @@ final class MountParts {
         locks.shutdown();
         transactions.close();
         if (!forced.getAsBoolean()) {
+            // A member that the quorum needs waits for its farewell until all other mounts leave.
+            fileLocks.releaseAll();
             departure.reaches(Departure.Step.FAREWELL);
             client.farewell();
         }

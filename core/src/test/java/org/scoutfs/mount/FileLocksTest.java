@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -258,6 +260,28 @@ class FileLocksTest {
 
         assertThat(cluster.fenced).hasSize(1);
         assertThat(waiter.state()).isEqualTo(TAKEN);
+    }
+
+    @Test
+    void aMemberThatHasToWaitForItsFarewellKeepsNoLock() throws Exception {
+        Cluster.Node leaving = cluster.member(0);
+        b = cluster.member(1);
+        cluster.mountAll(List.of(leaving, b));
+        tryLock(leaving, flock(1, true));
+        Waiter waiter = await(b, INO, flock(1, true));
+
+        Callable<String> watch = () -> {
+            b.host.clock().sleep(TimeUnit.SECONDS.toNanos(10));
+            String state = waiter.state() + (leaving.isMounted() ? " before" : " after") + " the farewell";
+            b.unmount();
+            return state;
+        };
+        FutureTask<String> seen = new FutureTask<>(watch);
+        b.host.threads().virtual("watch", seen);
+        cluster.run(leaving::unmount);
+        pass(1000);
+
+        assertThat(seen.resultNow()).isEqualTo("taken before the farewell");
     }
 
     @Test

@@ -44,6 +44,8 @@ final class FailureRun {
     private final NumberedFiles files = new NumberedFiles();
     private final SortedMap<String, Long> stalls = new TreeMap<>();
     private @Nullable Rules rules;
+    private boolean withLocks;
+    private @Nullable LockPrograms locks;
 
     /** @param watch null to let a run go on to the damage that broken locks do */
     FailureRun(FailurePlan plan, @Nullable Watch watch, Consumer<String> log) throws Exception {
@@ -71,6 +73,11 @@ final class FailureRun {
         return this;
     }
 
+    /** Before {@link #outcome}. */
+    void addLocks() {
+        withLocks = true;
+    }
+
     Outcome outcome() throws Exception {
         EngineLog engineLog = log == Scenario.SILENT ? null : new EngineLog(cluster, nodes, this::report);
         String finding = null;
@@ -91,7 +98,13 @@ final class FailureRun {
         } catch (AssertionError e) {
             finding = finding == null ? "the cluster does not end: " + Outcome.ownFrames(e.toString()) : finding;
         }
-        return new Outcome(finding, files.count(), nanos, new TreeMap<>(), stalls);
+        return new Outcome(
+                finding,
+                files.count(),
+                nanos,
+                new TreeMap<>(),
+                stalls,
+                locks == null ? new TreeMap<>() : locks.model.events);
     }
 
     private void run() throws Exception {
@@ -105,6 +118,11 @@ final class FailureRun {
             }
             NumberedFiles.makeCommonDirectory(first.vfs());
         });
+        if (withLocks) {
+            List<Node> busy =
+                    nodes.stream().filter(node -> !idle.contains(node)).toList();
+            locks = new LockPrograms(cluster, nodes, busy, plan.seed(), log == Scenario.SILENT ? null : this::report);
+        }
         nodes.forEach(this::startWriter);
         for (Episode episode : plan.episodes()) {
             try {
@@ -117,7 +135,14 @@ final class FailureRun {
         await(() -> writers.stream().allMatch(Writer::hasEnded), () -> "the programs do not end");
         Node reader = any(node -> true);
         cluster.run(() -> files.verify(reader.vfs()));
-        cluster.together(nodes.stream().map(Run::unmount).toList(), RECOVERY_SECONDS);
+        cluster.together(
+                nodes.stream()
+                        .map(locks == null ? Run::unmount : locks::unmount)
+                        .toList(),
+                RECOVERY_SECONDS);
+        if (locks != null) {
+            locks.check();
+        }
         Run.checkVolume(cluster, "after all mounts have ended");
     }
 
@@ -134,6 +159,9 @@ final class FailureRun {
             long writes = victim.devices().getFirst().writes() + random.nextInt(1, 8);
             cluster.simulation.advanceUntil(
                     QUIET_NANOS, () -> victim.devices().getFirst().writes() >= writes);
+        }
+        if (locks != null) {
+            locks.stir();
         }
         Breakage breakage = new Breakage(cluster, nodes, episode, setup.shortTimeouts());
         Rules present = new Rules(episode, setup.shortTimeouts(), breakage, power, victim, leader);
@@ -165,6 +193,10 @@ final class FailureRun {
                 present.longestStallNanos(),
                 Math::max);
         bootFencedHosts();
+        if (locks != null) {
+            Thread calmPhase = locks.beginCalmPhase();
+            await(() -> !calmPhase.isAlive(), () -> "the " + LockPrograms.CALM + " do not end");
+        }
     }
 
     private boolean isFenced(Rules present) {
@@ -294,6 +326,9 @@ final class FailureRun {
         if (watch != null) {
             watch.look(nodes);
         }
+        if (locks != null) {
+            locks.check();
+        }
         if (rules != null) {
             rules.check(writers);
         }
@@ -311,6 +346,9 @@ final class FailureRun {
 
     private void close() throws Exception {
         writers.forEach(Writer::stop);
+        if (locks != null) {
+            locks.stop();
+        }
         nodes.forEach(Node::powerOff);
         cluster.run(() -> nodes.stream().filter(Node::isMounted).forEach(Node::abandon));
         cluster.simulation.advance(QUIET_NANOS);

@@ -21,6 +21,7 @@ class MistakesTest {
     private static final int FAILURE_SEEDS = 100;
     private static final String FENCED = "a healthy host is fenced";
     private static final String DAMAGE = "a late write|was acknowledged";
+    private static final String CONFLICT = "conflicting locks|misses the lock";
     private static final String STALL = "waits for more than";
 
     /** Each with a seed that finds it; if the simulation has changed since, those after it are tried. */
@@ -93,6 +94,57 @@ class MistakesTest {
                                 Edit.TRUE)));
     }
 
+    /** Each with the seed that found it last, and the finding that it has to cause. */
+    static Stream<Arguments> mistakesInFileLocks() {
+        String leader = "server/FileLockServer.";
+        String table = "filelock/FileLockTable.";
+        return Stream.of(
+                causes(2, CONFLICT, leftOut("a new leader does not wait", leader + "isPaused", "getAsBoolean")),
+                causes(
+                        2,
+                        CONFLICT,
+                        new Mistake("reports are not awaited", leader + "isPaused", "allReported", Edit.TRUE)),
+                causes(
+                        2,
+                        CONFLICT,
+                        new Mistake("locked files are not reported", table + "beginSession", "isEmpty", Edit.TRUE)),
+                causes(4, CONFLICT, leftOut("a successor forgets its notes", table + "<init>", "inherit")),
+                causes(
+                        4,
+                        CONFLICT,
+                        new Mistake(
+                                "locks are freed before the fence",
+                                "server/ServerRun$Watched.demands",
+                                "demands",
+                                Edit.REPLACED,
+                                "server/WrongServerCalls")),
+                causes(
+                        1,
+                        CONFLICT,
+                        new Mistake(
+                                "a probe does not end ALONE",
+                                table + "tidy",
+                                "isUnused",
+                                Edit.REPLACED,
+                                "filelock/WrongLockCalls")),
+                causes(1, "could have ended", leftOut("RELEASED is lost", table + "reportRelease", "send")),
+                causes(
+                        1,
+                        "is overtaken",
+                        replaced("the newest waiter is first", "server/SharedFile.next", "iterator"),
+                        leftOut("older rivals do not count", leader + "conclude", "hasOlderRival")),
+                causes(
+                        1,
+                        "without a circle",
+                        new Mistake("each wait is a deadlock", leader + "block", "waitsFor", Edit.TRUE)),
+                causes(4, "without a reason", leftOut("a release is not awaited", table + "answerProbe", "mayBeGone")),
+                causes(
+                        5,
+                        "starve|do not end",
+                        leftOut("a fenced mount keeps its locks", "server/Reclaim.reclaim", "accept")),
+                causes(1, "the leader keeps", leftOut("LEAVE is lost", table + "tidy", "send")));
+    }
+
     private static Arguments causes(int seed, String finding, Mistake... mistakes) {
         return Arguments.of(List.of(mistakes), finding, seed);
     }
@@ -108,9 +160,19 @@ class MistakesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakesInFailures")
     void isFoundByFailures(List<Mistake> mistakes, String wanted, int first) throws Exception {
+        isFoundBy("fail", mistakes, wanted, first);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakesInFileLocks")
+    void isFoundByProgramsThatLock(List<Mistake> mistakes, String wanted, int first) throws Exception {
+        isFoundBy("lock", mistakes, wanted, first);
+    }
+
+    private static void isFoundBy(String by, List<Mistake> mistakes, String wanted, int first) throws Exception {
         Mistake mistake = mistakes.getFirst();
         MistakenEngine engine = new MistakenEngine(mistakes, "org.scoutfs.");
-        Method trial = engine.loadClass(Trial.class.getName()).getDeclaredMethod("fail", long.class);
+        Method trial = engine.loadClass(Trial.class.getName()).getDeclaredMethod(by, long.class);
         trial.setAccessible(true);
         for (int seed : IntStream.concat(IntStream.of(first), IntStream.rangeClosed(1, FAILURE_SEEDS))
                 .distinct()

@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param changes that were made
  * @param limits how often programs met each documented limit, by its name
  * @param stallNanos the longest stall of a healthy host, by the kind of failure
+ * @param events how often each thing has happened to the programs that lock
  */
 public record Outcome(
         @Nullable String finding,
         int changes,
         long virtualNanos,
         SortedMap<String, Integer> limits,
-        SortedMap<String, Long> stallNanos) {
+        SortedMap<String, Long> stallNanos,
+        SortedMap<String, Integer> events) {
     public Outcome(@Nullable String finding, int changes, long virtualNanos, SortedMap<String, Integer> limits) {
-        this(finding, changes, virtualNanos, limits, new TreeMap<>());
+        this(finding, changes, virtualNanos, limits, new TreeMap<>(), new TreeMap<>());
     }
 
     static Outcome of(Plan plan) throws Exception {
@@ -50,7 +52,7 @@ public record Outcome(
         } catch (AssertionError e) {
             finding = finding == null ? "the cluster does not end: " + ownFrames(e.toString()) : finding;
         }
-        return new Outcome(finding, run.done(), nanos, new TreeMap<>());
+        return new Outcome(finding, run.done(), nanos, new TreeMap<>(), new TreeMap<>(), run.events());
     }
 
     /** Of the stacks in a message only what is ours. */

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,8 @@ final class Run implements AutoCloseable {
     private final List<Cluster.Node> nodes = new ArrayList<>();
     private final Programs programs;
     private final List<Daemons> daemons = new ArrayList<>();
+    private boolean withLocks;
+    private @Nullable LockPrograms locks;
 
     Run(Plan plan, Consumer<String> log) throws Exception {
         this.plan = plan;
@@ -61,6 +65,15 @@ final class Run implements AutoCloseable {
     /** Before {@link #run}. */
     void makeSecure() throws IOException {
         cluster.makeSecure(plan.seed());
+    }
+
+    /** Before {@link #run}. */
+    void addLocks() {
+        withLocks = true;
+    }
+
+    SortedMap<String, Integer> events() {
+        return locks == null ? new TreeMap<>() : locks.model.events;
     }
 
     /** Changes that were made. */
@@ -84,6 +97,9 @@ final class Run implements AutoCloseable {
             }
             nodes.getFirst().vfs().syncfs();
         });
+        if (withLocks) {
+            locks = new LockPrograms(cluster, nodes, nodes, plan.seed(), log == Scenario.SILENT ? null : this::tell);
+        }
         for (int round = 0; round < plan.rounds().size(); round++) {
             tell("round " + round);
             try {
@@ -92,7 +108,8 @@ final class Run implements AutoCloseable {
                 throw new Finding("round " + round + ": " + finding.getMessage(), finding);
             }
         }
-        cluster.together(nodes.stream().map(Run::unmount).toList(), PATIENCE_SECONDS);
+        cluster.together(nodes.stream().map(this::leave).toList(), PATIENCE_SECONDS);
+        checkLocks();
         checkVolume(cluster, "after all mounts have ended");
     }
 
@@ -121,6 +138,7 @@ final class Run implements AutoCloseable {
         due.sort(Comparator.comparingLong(Fault::atMillis));
         for (Fault fault : due) {
             let(start + TimeUnit.MILLISECONDS.toNanos(fault.atMillis()) - virtualNanos());
+            stirLocks();
             tell(fault.toString());
             faults.cause(fault);
         }
@@ -159,6 +177,10 @@ final class Run implements AutoCloseable {
         }
         programs.lookAround(false);
         await(Programs.LOOKS);
+        if (locks != null) {
+            locks.beginCalmPhase();
+            await(LockPrograms.CALM);
+        }
         do {
             bury();
             settle();
@@ -172,7 +194,8 @@ final class Run implements AutoCloseable {
             }
         }
         for (Cluster.Node node : faults.takeLeaving()) {
-            cluster.together(List.of(unmount(node)), PATIENCE_SECONDS);
+            stirLocks();
+            cluster.together(List.of(leave(node)), PATIENCE_SECONDS);
             // At once: the last member but one would have to wait for it.
             mountMissing();
         }
@@ -344,11 +367,24 @@ final class Run implements AutoCloseable {
                 guard();
             }
             programs.check();
+            checkLocks();
             if (!cluster.simulation.failures().isEmpty()) {
                 Throwable failure = cluster.simulation.failures().getFirst();
                 throw new Finding("a thread failed: " + failure, failure);
             }
         } while (virtualNanos() < end);
+    }
+
+    private void checkLocks() throws Finding {
+        if (locks != null) {
+            locks.check();
+        }
+    }
+
+    private void stirLocks() {
+        if (locks != null) {
+            locks.stir();
+        }
     }
 
     private void guard() throws Exception {
@@ -380,6 +416,10 @@ final class Run implements AutoCloseable {
         };
     }
 
+    private Callable<Boolean> leave(Cluster.Node node) {
+        return locks == null ? unmount(node) : locks.unmount(node);
+    }
+
     static Callable<Boolean> unmount(Cluster.Node node) {
         return () -> {
             node.unmount();
@@ -398,6 +438,9 @@ final class Run implements AutoCloseable {
     @Override
     public void close() {
         programs.stop();
+        if (locks != null) {
+            locks.stop();
+        }
         cluster.simulation.net().heal();
         cluster.simulation.advance(TimeUnit.SECONDS.toNanos(2));
         cluster.close();

@@ -16,7 +16,7 @@ public final class Simulator {
 
     private static final String HELP = """
         Usage: scoutfs sim [--seed N] [--seeds COUNT] [--mounts M] [--ops K] [--keep STEPS] [--verbose]
-                           [--restarts | --failures | --kernel VERSION] [--secure]
+                           [--restarts | --failures | --kernel VERSION] [--secure] [--locks]
         Tortures a simulated cluster, with the real engine on simulated disks, network and clock, and compares it with a model.
         The same seed does the same again. Needs a source tree; nothing outside of this process is touched.
 
@@ -30,6 +30,7 @@ public final class Simulator {
           --failures     one host after the other is half broken, or all lose network or storage; the healthy ones must go
                          on in time. --mounts is the largest number of hosts then, 3 to 6, and --ops counts failures, default 3
           --secure       on a secure volume; not with --kernel
+          --locks        programs on all hosts also take file locks; not with --kernel
           --kernel VERSION
                          5.4, 6.1, 6.18 or mixed: programs call a model of that Linux, above the real FUSE module, and no
                          host fails. Defaults are 3 hosts then, and 120 steps of programs
@@ -69,18 +70,20 @@ public final class Simulator {
         } else {
             simulator = new Simulator("./scoutfs sim", 4, 400, Plan::of);
         }
-        if (others.remove("--secure")) {
-            simulator = simulator.secure();
+        boolean secure = others.remove("--secure");
+        boolean locks = others.remove("--locks");
+        if (secure || locks) {
+            simulator = simulator.variant(secure, locks);
         }
         System.exit(simulator.run(others.toArray(String[]::new)));
     }
 
-    private Simulator secure() {
+    private Simulator variant(boolean secure, boolean locks) {
         return new Simulator(
-                command + " --secure",
+                command + (secure ? " --secure" : "") + (locks ? " --locks" : ""),
                 mounts,
                 ops,
-                (ofSeed, hosts, steps) -> new SecureScenario(maker.of(ofSeed, hosts, steps)));
+                (ofSeed, hosts, steps) -> new Variant(maker.of(ofSeed, hosts, steps), secure, locks));
     }
 
     /** @return the exit status */
@@ -99,6 +102,7 @@ public final class Simulator {
         long virtualNanos = 0;
         SortedMap<String, Integer> limits = new TreeMap<>();
         SortedMap<String, Long> stalls = new TreeMap<>();
+        SortedMap<String, Integer> events = new TreeMap<>();
         for (long i = 0; i < seeds; i++) {
             Scenario plan = maker.of(seed + i, mounts, ops);
             if (keep != null) {
@@ -107,6 +111,7 @@ public final class Simulator {
             Outcome outcome = plan.carryOut(verbose ? System.out::println : Scenario.SILENT);
             virtualNanos += outcome.virtualNanos();
             outcome.limits().forEach((name, times) -> limits.merge(name, times, Integer::sum));
+            outcome.events().forEach((name, times) -> events.merge(name, times, Integer::sum));
             outcome.stallNanos().forEach((name, nanos) -> stalls.merge(name, nanos, Math::max));
             System.out.println("seed " + plan.seed() + ": " + outcome);
             if (outcome.finding() != null) {
@@ -119,6 +124,7 @@ public final class Simulator {
                 "%d seeds without a finding; %s simulated, %.1f simulated hours per real hour%n",
                 seeds, text(virtualNanos), (double) virtualNanos / real);
         limits.forEach((name, times) -> System.out.println("limit " + name + " was met " + times + " times"));
+        events.forEach((name, times) -> System.out.println("file locks: " + times + " " + name));
         stalls.forEach((name, nanos) -> System.out.printf("longest stall %5.1f s: %s%n", nanos / 1e9, name));
         return OK;
     }

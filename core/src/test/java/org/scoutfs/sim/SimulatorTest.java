@@ -40,7 +40,8 @@ class SimulatorTest {
     @Test
     void aSecureClusterDoesTheSame() throws Exception {
         long seed = Seeds.next("SimulatorTest");
-        Outcome outcome = new SecureScenario(Plan.withRestarts(seed, MOUNTS, CHANGES)).carryOut(Scenario.SILENT);
+        Outcome outcome =
+                Variant.secure(Plan.withRestarts(seed, MOUNTS, CHANGES)).carryOut(Scenario.SILENT);
         assertThat(outcome.finding())
                 .as("./scoutfs sim --restarts --secure --seed %d --mounts %d --ops %d", seed, MOUNTS, CHANGES)
                 .isNull();

@@ -27,6 +27,11 @@ final class Trial {
                 .finding();
     }
 
+    /** One round with programs that lock. Of three seeds one has restarts, and one the failure of a host. */
+    static @Nullable String lock(long seed) throws Exception {
+        return LockSimulationTest.scenario(seed).carryOut(Scenario.SILENT).finding();
+    }
+
     static @Nullable String succeed(long seed) throws Exception {
         try {
             SuccessorTest.keepLocks(seed);

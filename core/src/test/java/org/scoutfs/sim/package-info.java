@@ -26,6 +26,9 @@
  * {@link org.scoutfs.sim.Episode} after the other, and {@link org.scoutfs.sim.Rules} says which host may be fenced and
  * how long the healthy ones may wait.
  *
+ * <p><b>File locks</b> ({@code --locks}) can be added to each mode: {@link org.scoutfs.sim.LockPrograms} take them, and
+ * {@link org.scoutfs.sim.LockModel} judges the answers.
+ *
  * <p>Nothing here needs a test library: it is started from the classes of the tests.
  */
 @NullMarked

@@ -84,7 +84,7 @@ public enum Metric {
     HOSTS_REFUSED(
             Type.COUNTER,
             "refused_hosts",
-            "Connections and messages of elections from hosts that the mount option networks does not name.",
+            "Connections and messages of elections from hosts that lack the secret or are not in networks.",
             "what (connection, election)"),
 
     CORRUPTIONS(Type.COUNTER, "corruptions", "Contradictions that were found in metadata.", "kind"),

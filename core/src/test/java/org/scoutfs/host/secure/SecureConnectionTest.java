@@ -163,7 +163,7 @@ class SecureConnectionTest {
             String seen = new String(wire, 0, client.read(wire, 0, wire.length), ISO_8859_1);
             assertThat(seen)
                     .as("one record, and no ticket for a resumption")
-                    .hasSizeLessThan(60)
+                    .hasSize(13 + 38)
                     .doesNotContain("name");
 
             wire[10] ^= 1;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Endpoint;
 import org.scoutfs.host.HostClock;
 
@@ -22,6 +23,11 @@ final class Correspondent {
     /** An election has gone on without an older message. */
     private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** Ages of a challenge: it is replaced; it no longer counts, nor does a datagram that was held back so long. */
+    private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final byte[] NOTHING = {};
 
     enum Verdict {
@@ -29,24 +35,30 @@ final class Correspondent {
         FRESH,
         /** It served to begin a session. */
         USED,
-        /** Replayed, doubled, or for an earlier incarnation. */
+        /** Replayed, doubled, too old, or for an earlier incarnation. */
         STALE
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Held(byte[] payload, long nanos) {}
 
+    private record Challenge(long value, long drawnNanos) {}
+
+    private record Session(Challenge challenge, long incarnation, ReplayWindow window) {}
+
     private final Endpoint local;
     private final Endpoint remote;
     private final long incarnation;
     private final HostClock clock;
+    private final ListeningTime listening;
     private final LongSupplier random;
 
     // Receiving.
-    private long openChallenge;
-    private long sessionChallenge;
-    private long sessionIncarnation;
-    private ReplayWindow window = new ReplayWindow();
+    private Challenge open;
+    /** The peer may have learned it just before it was replaced. */
+    private Challenge openBefore;
+
+    private @Nullable Session session;
 
     // Sending.
     private long sent;
@@ -58,13 +70,21 @@ final class Correspondent {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     /** @param random gives unpredictable numbers, never 0 */
-    Correspondent(Endpoint local, Endpoint remote, long incarnation, HostClock clock, LongSupplier random) {
+    Correspondent(
+            Endpoint local,
+            Endpoint remote,
+            long incarnation,
+            HostClock clock,
+            ListeningTime listening,
+            LongSupplier random) {
         this.local = local;
         this.remote = remote;
         this.incarnation = incarnation;
         this.clock = clock;
         this.random = random;
-        this.openChallenge = random.getAsLong();
+        this.listening = listening;
+        this.open = new Challenge(random.getAsLong(), listening.nanos());
+        this.openBefore = open;
     }
 
     /** What is to be sent for a payload: it, or an empty message that asks for a challenge. */
@@ -77,14 +97,7 @@ final class Correspondent {
         }
         sent++;
         return new Envelope(
-                Envelope.Kind.MESSAGE,
-                local,
-                remote,
-                incarnation,
-                sent,
-                echo,
-                openChallenge,
-                echo == 0 ? NOTHING : payload);
+                Envelope.Kind.MESSAGE, local, remote, incarnation, sent, echo, offer(), echo == 0 ? NOTHING : payload);
     }
 
     /** @param answers is given what has to be sent back */
@@ -96,29 +109,61 @@ final class Correspondent {
     }
 
     private Verdict message(Envelope message, Consumer<Envelope> answers) {
-        if (message.echo() == openChallenge) {
-            sessionChallenge = openChallenge;
-            sessionIncarnation = message.incarnation();
-            window = new ReplayWindow();
-            openChallenge = random.getAsLong();
+        Challenge offered = message.echo() == openBefore.value ? openBefore : open;
+        if (isEchoed(offered, message)) {
+            session = new Session(offered, message.incarnation(), new ReplayWindow());
+            open = draw();
+            openBefore = open;
             if (message.incarnation() != echoIncarnation) {
                 // The peer is new. Without its challenge the answer to this message, such as a vote, would be lost.
                 learn(message, answers);
             }
         }
-        if (message.echo() != 0 && message.echo() == sessionChallenge && message.incarnation() == sessionIncarnation) {
-            return window.passes(message.number()) ? Verdict.FRESH : Verdict.STALE;
+        Session present = session;
+        if (present == null || !isEchoed(present.challenge, message) || message.incarnation() != present.incarnation) {
+            answers.accept(challengeFor(message));
+            return message.echo() == 0 ? Verdict.USED : Verdict.STALE;
         }
-        answers.accept(new Envelope(
+        if (!present.window.passes(message.number())) {
+            return Verdict.STALE;
+        }
+        if (age(present.challenge) >= RENEW_NANOS) {
+            answers.accept(challengeFor(message));
+        }
+        return Verdict.FRESH;
+    }
+
+    private Envelope challengeFor(Envelope message) {
+        return new Envelope(
                 Envelope.Kind.CHALLENGE,
                 local,
                 remote,
                 incarnation,
                 message.number(),
                 message.incarnation(),
-                openChallenge,
-                NOTHING));
-        return message.echo() == 0 ? Verdict.USED : Verdict.STALE;
+                offer(),
+                NOTHING);
+    }
+
+    private boolean isEchoed(Challenge challenge, Envelope message) {
+        return message.echo() == challenge.value && age(challenge) < EXPIRY_NANOS;
+    }
+
+    /** The open challenge, with most of its life before it. */
+    private long offer() {
+        if (age(open) >= RENEW_NANOS) {
+            openBefore = open;
+            open = draw();
+        }
+        return open.value;
+    }
+
+    private Challenge draw() {
+        return new Challenge(random.getAsLong(), listening.nanos());
+    }
+
+    private long age(Challenge challenge) {
+        return listening.nanos() - challenge.drawnNanos;
     }
 
     private Verdict challenge(Envelope challenge, Consumer<Envelope> answers) {

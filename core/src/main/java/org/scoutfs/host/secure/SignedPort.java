@@ -28,6 +28,7 @@ final class SignedPort implements DatagramPort {
     private final DatagramPort port;
     private final Signer signer;
     private final HostClock clock;
+    private final ListeningTime listening;
     private final SecureRandom random;
     private final long incarnation;
     private final Refusals refusals;
@@ -41,6 +42,7 @@ final class SignedPort implements DatagramPort {
         this.port = port;
         this.signer = signer;
         this.clock = clock;
+        this.listening = new ListeningTime(clock);
         this.random = random;
         this.incarnation = nonce();
         this.refusals = new Refusals("messages of elections", clock, counters.get("quorum_refused_host"));
@@ -65,6 +67,7 @@ final class SignedPort implements DatagramPort {
         long left = timeoutNanos;
         for (int skipped = 0; skipped < MAX_SKIPPED; ) {
             Datagram datagram = port.receive(left);
+            listening.step();
             if (datagram == null) {
                 return null;
             }
@@ -114,7 +117,8 @@ final class SignedPort implements DatagramPort {
 
     @GuardedBy("this")
     private Correspondent peer(Endpoint remote) {
-        return peers.computeIfAbsent(remote, _ -> new Correspondent(local(), remote, incarnation, clock, this::nonce));
+        return peers.computeIfAbsent(
+                remote, _ -> new Correspondent(local(), remote, incarnation, clock, listening, this::nonce));
     }
 
     private long nonce() {

@@ -139,6 +139,45 @@ class SignedPortTest {
         assertThat(counters.get("quorum_recv_stale").get()).isPositive();
     }
 
+    private void listen(Member member, int seconds) throws IOException {
+        for (int i = 0; i < seconds; i++) {
+            host.advance(TimeUnit.SECONDS.toNanos(1));
+            assertThat(member.port.receive(0)).isNull();
+        }
+    }
+
+    @Test
+    void aMessageThatWasHeldBackExpiresUnlessTheReceiverStoodStill() throws IOException {
+        a.send(b, 0);
+        deliverAll();
+        a.send(b, 1);
+        host.advance(TimeUnit.HOURS.toNanos(1));
+        deliverAll();
+        a.send(b, 2);
+        listen(b, 30);
+        deliverAll();
+        a.send(b, 3);
+        listen(b, 30);
+        deliverAll();
+        a.send(b, 4);
+        deliverAll();
+
+        assertThat(b.got).containsExactly(0, 1, 4);
+    }
+
+    @Test
+    void challengesAreRenewedWithoutALoss() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            a.send(b, i);
+            b.send(a, i);
+            deliverAll();
+            listen(a, 1);
+            listen(b, 1);
+        }
+        assertThat(a.got).hasSize(100);
+        assertThat(b.got).hasSize(100);
+    }
+
     /** A successor asks for votes at once. */
     @Test
     void theFirstAnswerToARestartedMemberArrives() throws IOException {
@@ -208,6 +247,8 @@ class SignedPortTest {
                 boolean fromA = random.nextBoolean();
                 if (choice < 2) {
                     (fromA ? a : b).restart();
+                } else if (choice < 4) {
+                    listen(fromA ? a : b, random.nextInt(15));
                 } else if (choice < 30 || inFlight.isEmpty()) {
                     (fromA ? a : b).send(fromA ? b : a, next++);
                 } else if (choice < 40) {

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.scoutfs.client.ClientTarget;
 import org.scoutfs.client.ReportsTarget;
 import org.scoutfs.filelock.MountNoticesTarget;
+import org.scoutfs.host.secure.AdmissionTarget;
+import org.scoutfs.host.secure.EnvelopeTarget;
 import org.scoutfs.net.FramesTarget;
 import org.scoutfs.quorum.ElectionTarget;
 import org.scoutfs.server.LeaderNoticesTarget;
@@ -26,6 +28,8 @@ public enum FuzzTargets {
     REPORTS(new ReportsTarget(), Group.PARTS),
     LEADER_NOTICES(new LeaderNoticesTarget(), Group.PARTS),
     MOUNT_NOTICES(new MountNoticesTarget(), Group.PARTS),
+    ENVELOPE(new EnvelopeTarget(), Group.PARTS),
+    ADMISSION(new AdmissionTarget(), Group.HOSTS),
     LEADER(new LeaderTarget(), Group.HOSTS),
     CLIENT(new ClientTarget(), Group.HOSTS),
     ELECTION(new ElectionTarget(), Group.HOSTS);

@@ -34,7 +34,8 @@ class FuzzTest {
     private static final long SECONDS = Long.getLong("scoutfs.fuzz_seconds", 0);
 
     /** The packages whose branches guide the fuzzer. */
-    private static final String GUIDES = Stream.of("format", "net", "quorum", "server", "client", "lock", "filelock")
+    private static final String GUIDES = Stream.of(
+                    "format", "host.secure", "net", "quorum", "server", "client", "lock", "filelock")
             .map(name -> "org.scoutfs." + name + ".**")
             .collect(Collectors.joining(":"));
 

@@ -18,6 +18,11 @@ import org.scoutfs.format.VolumeSecret;
 public final class SecureSwitch {
     private SecureSwitch() {}
 
+    /** Whether the volume is secure. It may be mounted. */
+    public static boolean isOn(BlockDevice meta) throws IOException {
+        return readSuper(meta).isSecure();
+    }
+
     /** Makes the volume secure with {@code secret}, which replaces a former one. */
     public static void on(BlockDevice meta, VolumeSecret secret) throws IOException {
         SuperBlock superBlock = readSuper(meta);

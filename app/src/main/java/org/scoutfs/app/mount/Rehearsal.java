@@ -5,12 +5,18 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.common.log.LogSetup;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.MemoryDevice;
+import org.scoutfs.device.Sharing;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.InetAddr;
@@ -19,6 +25,7 @@ import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.NewSecret;
 import org.scoutfs.libc.Platform;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
@@ -40,14 +47,14 @@ final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Never fails. */
-    static void run() {
+    /** Never fails. With TLS if the volume on {@code metaPath} is secure. */
+    static void run(Path metaPath) {
         if (Boolean.getBoolean("scoutfs.no_rehearsal")) {
             return;
         }
         try (Host host = Host.system()) {
             LogSetup.silently(() -> {
-                useVolume(host);
+                useVolume(host, isSecure(metaPath));
                 loadFuse();
                 return true;
             });
@@ -56,8 +63,14 @@ final class Rehearsal {
         }
     }
 
+    private static boolean isSecure(Path metaPath) throws IOException {
+        try (BlockDevice meta = FileDevice.open(metaPath, Access.READ_ONLY, Sharing.SHARED)) {
+            return SecureSwitch.isOn(meta);
+        }
+    }
+
     /** Its server listens on a free loopback port for that moment, and lets no other mount in. */
-    private static void useVolume(Host host) throws IOException, FsException {
+    private static void useVolume(Host host, boolean secure) throws IOException, FsException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -67,7 +80,11 @@ final class Rehearsal {
         MemoryDevice data = MemoryDevice.create("data", bytes);
         List<MkfsParameters.QuorumSlot> slots =
                 List.of(new MkfsParameters.QuorumSlot(0, InetAddr.parse("127.0.0.1", port)));
-        NewVolume.write(meta, data, NewVolume.parameters(bytes, bytes, slots, VolumeLayout.FORMAT_VERSION_MAX, 0));
+        NewVolume.write(
+                meta,
+                data,
+                NewVolume.parameters(bytes, bytes, slots, VolumeLayout.FORMAT_VERSION_MAX, 0),
+                secure ? NewSecret.generate() : null);
         Mount mount = Mount.open(host, meta, data, MountOptions.parse(OPTIONS));
         try {
             useFile(mount.vfs());

@@ -111,7 +111,7 @@ final class Successor {
         Successor successor = new Successor(daemon, heirlooms, Ledger.of(heirlooms.ledgerFile()));
         if (successor.asked) {
             successor.checkDevice();
-            Rehearsal.run();
+            Rehearsal.run(daemon.metaPath());
             pipe.println(READY);
         }
         try (Host host = Host.system()) {

@@ -91,6 +91,8 @@ tests:
         values: 3x30
       - series: 'scoutfs_quorum_members{fsid="1", instance="a:1"}'
         values: 3x10 2x10
+      - series: 'scoutfs_mount_trouble{trouble="file_locks", mountpoint="/mnt/a", instance="a:1"}'
+        values: 0x10 1x10
       - series: 'scoutfs_quorum_failed{fsid="1", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
       - series: 'scoutfs_archive_agent_up{store="/tape", instance="a:1"}'
@@ -118,6 +120,15 @@ tests:
             exp_annotations:
               summary: "Volume 1: not all quorum slots are mounted: a host has died or has unmounted (only 2)"
               description: "'scoutfs quorum status' shows the slots. Look at the missing host and mount the volume there again: with half of them missing everything waits."
+      - alertname: ScoutfsFileLocksLocal
+        eval_time: 50s
+      - alertname: ScoutfsFileLocksLocal
+        eval_time: 60s
+        exp_alerts:
+          - exp_labels: {severity: warning, trouble: file_locks, mountpoint: /mnt/a, instance: "a:1"}
+            exp_annotations:
+              summary: "/mnt/a on a:1: file locks do not hold across hosts"
+              description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it."
       - alertname: ScoutfsQuorumLeft
         eval_time: 50s
       - alertname: ScoutfsQuorumLeft

@@ -166,6 +166,14 @@ groups:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: this mount takes no part in elections any more"
           description: "Unmount it and mount it again; until then one host less can die."
 
+      - alert: ScoutfsFileLocksLocal
+        expr: scoutfs_mount_trouble{trouble="file_locks"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: file locks do not hold across hosts"
+          description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it."
+
       - alert: ScoutfsNoLeader
         expr: scoutfs_leader_connected == 0 or scoutfs_stall_seconds{kind="majority"}
         for: 4s

@@ -10,6 +10,7 @@ import org.scoutfs.app.bulk.RemoveCommand;
 import org.scoutfs.app.bulk.UsageCommand;
 import org.scoutfs.app.demo.DemoCommand;
 import org.scoutfs.app.fenced.FencedCommand;
+import org.scoutfs.app.locks.LocksCommand;
 import org.scoutfs.app.man.CompletionCommand;
 import org.scoutfs.app.man.ManPageCommand;
 import org.scoutfs.app.metrics.MetricsCommand;
@@ -65,6 +66,7 @@ enum CommandTable {
     USAGE(Group.CORE, "usage", UsageCommand.class),
     COUNTERS(Group.CORE, "counters", VolumeCommands.Counters.class),
     TOP(Group.CORE, "top", TopCommand.class),
+    LOCKS(Group.CORE, "locks", LocksCommand.class),
     METRICS(Group.CORE, "metrics", MetricsCommand.class),
     SUPPORT(Group.CORE, "support", SupportCommand.class),
     RESIZE_DEVICES(Group.CORE, "resize-devices", VolumeCommands.ResizeDevices.class),

@@ -39,7 +39,7 @@ class AppFloorsTest {
             "archive.agent",
             "archive",
             "app.bulk app.facts app.requests app.quota",
-            "app.archive app.demo app.scrub app.status app.support app.top",
+            "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics",
             "app");
 

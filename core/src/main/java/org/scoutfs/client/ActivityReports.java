@@ -18,12 +18,13 @@ import org.scoutfs.format.wire.ActivityPart;
 import org.scoutfs.format.wire.ActivityQuestion;
 
 /**
- * What mounts tell each other of what they do, by way of their leader (spec/cluster/requests.md#activity). A message
- * has room for a kilobyte, so a report is compressed and fetched in parts. Safe for all threads.
+ * What mounts tell each other of what they do, or of their file locks, by way of their leader
+ * (spec/cluster/requests.md#activity). A message has room for a kilobyte, so a report is compressed and fetched in
+ * parts. Safe for all threads.
  */
 final class ActivityReports {
     private static final int KEPT = 4;
-    private static final int MOST_PACKED_BYTES = 1 << 18;
+    private static final int MOST_PACKED_BYTES = 1 << 20;
     private static final int MOST_BYTES = 1 << 22;
 
     private record Report(long number, byte[] packed) {}

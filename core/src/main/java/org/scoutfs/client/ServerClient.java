@@ -55,6 +55,8 @@ public final class ServerClient
         implements LockService, RootsService, LogTreesService, LogMergeService, SrchCompactService, AutoCloseable {
     private static final long ACTIVITY_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final long LOCK_LIST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final HostClock clock;
     private final Counter invalidMessages;
     private final ClientNetwork network;
@@ -66,6 +68,7 @@ public final class ServerClient
     private volatile Runnable probeWrites = () -> {};
     private volatile Runnable syncLogTrees = () -> {};
     private final ActivityReports activity = new ActivityReports();
+    private final ActivityReports lockLists = new ActivityReports();
 
     /** Which inodes of a group this mount has cached; asked by the server at any time. */
     @FunctionalInterface
@@ -116,6 +119,8 @@ public final class ServerClient
                         Command.OPEN_INO_MAP,
                         this::openMap,
                         Command.ACTIVITY,
+                        this::report,
+                        Command.FILE_LOCK_LIST,
                         this::report,
                         Command.FILE_LOCKS,
                         this::fileLockNotices),
@@ -182,6 +187,11 @@ public final class ServerClient
         activity.setSource(text);
     }
 
+    /** What this mount reports to others that ask for its file locks. */
+    public void setFileLockList(Supplier<String> text) {
+        lockLists.setSource(text);
+    }
+
     /** Keeps notes for a successor, and goes on where those of a predecessor end. Before {@link #start}. */
     public void resume(Conversation conversation) {
         network.resume(conversation);
@@ -228,10 +238,27 @@ public final class ServerClient
      * @throws FsException EOPNOTSUPP if the leader cannot ask, ETIMEDOUT or another one if the mount does not answer
      */
     public String activityOf(long rid) throws FsException {
-        long end = clock.nanoTime() + ACTIVITY_PATIENCE_NANOS;
+        return reportOf(rid, Command.ACTIVITY, ACTIVITY_PATIENCE_NANOS);
+    }
+
+    /**
+     * The file locks of another mount, within three seconds.
+     *
+     * @throws FsException EOPNOTSUPP if it or the leader does not know them, another one if it does not answer
+     */
+    public String fileLocksOf(long rid) throws FsException {
+        return reportOf(rid, Command.FILE_LOCK_LIST, LOCK_LIST_TIMEOUT_NANOS);
+    }
+
+    private String reportOf(long rid, Command command, long timeoutNanos) throws FsException {
+        long end = clock.nanoTime() + timeoutNanos;
         return ActivityReports.fetch(rid, invalidMessages, question -> {
             long left = Math.max(1, end - clock.nanoTime());
-            return ActivityPart.of(network.call(Command.ACTIVITY, question.toBytes(), left));
+            ActivityPart part = ActivityPart.of(network.call(command, question.toBytes(), left));
+            if (command == Command.FILE_LOCK_LIST && part.total() == 0) {
+                throw new FsException(Errno.EOPNOTSUPP, "mount %016x does not know file locks".formatted(rid));
+            }
+            return part;
         });
     }
 
@@ -514,7 +541,8 @@ public final class ServerClient
     }
 
     private void report(Request request) throws FsException {
-        request.reply(activity.answer(ActivityQuestion.of(request.payload())).toBytes());
+        ActivityReports reports = request.command() == Command.ACTIVITY ? activity : lockLists;
+        request.reply(reports.answer(ActivityQuestion.of(request.payload())).toBytes());
     }
 
     private void openMap(Request request) {

@@ -22,7 +22,9 @@ public enum Trouble {
     FORCED_DOWN,
 
     /** A daemon of the mount has died lately, and this one follows it. */
-    RESTARTED;
+    RESTARTED,
+    /** File locks do not hold on all hosts, although they were asked to, or a program has taken one lately. */
+    FILE_LOCKS;
 
     /** As the runtime directory and the metrics name it. */
     public String word() {

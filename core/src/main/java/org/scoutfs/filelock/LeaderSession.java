@@ -12,6 +12,7 @@ final class LeaderSession {
     private static final System.Logger LOG = System.getLogger(LeaderSession.class.getName());
 
     private final NoticeQueue.Sender sender;
+    private final Scope scope;
     private final Counter sent;
     private long lastSession;
     private long term;
@@ -31,6 +32,7 @@ final class LeaderSession {
     /** @param generation how many daemons have had the mount before */
     LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent) {
         this.sender = sender;
+        this.scope = scope;
         this.lastSession = generation << Integer.SIZE;
         this.local = scope == Scope.LOCAL;
         this.matters = scope != Scope.DEFAULT;
@@ -117,8 +119,13 @@ final class LeaderSession {
             return;
         }
         logged = now;
-        if (now != Reach.ALL) {
-            LOG.log(Level.WARNING, "{0}", now.warning());
+        if (now == Reach.LOCAL && scope == Scope.CLUSTER) {
+            LOG.log(
+                    Level.WARNING,
+                    "file locks hold on this host only: its kernel keeps them, although the mount has"
+                            + " file_locks=cluster. Unmount and mount again");
+        } else if (now != Reach.ALL) {
+            LOG.log(scope == Scope.LOCAL ? Level.INFO : Level.WARNING, "{0}", now.warning());
         } else if (!local) {
             LOG.log(Level.INFO, "file locks hold among all mounts of the volume again");
         }

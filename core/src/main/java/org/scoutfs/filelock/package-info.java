@@ -8,6 +8,7 @@
  *   <li>{@link org.scoutfs.filelock.FileLocks}: what programs call, and the waiting.
  *   <li>{@code FileLockTable}: the files with locks or requests, and what becomes of a request. {@code LockedFile}: one
  *       of them. {@code HeldLocks}: their ranges, counted and noted for the next daemon.
+ *   <li>{@link org.scoutfs.filelock.LockReport}: the list for {@code scoutfs locks}.
  *   <li>{@code LeaderSession}: the messages to and from the leader.
  * </ul>
  *

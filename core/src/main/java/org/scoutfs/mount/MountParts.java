@@ -12,6 +12,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.filelock.FileLocks;
+import org.scoutfs.filelock.LockReport;
 import org.scoutfs.format.Key;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.wire.LockMode;
@@ -147,6 +148,7 @@ final class MountParts {
         }
         client.setLocks(lockNotes == null ? locks.messages() : lockNotes);
         client.setFileLocks(fileLocks);
+        client.setFileLockList(() -> LockReport.ofEmbedded(fileLocks).text());
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setHealth(() -> storage.health.answer(client.unanswered() > 0));
         client.setProbeWrites(storage.health::probeWrites);

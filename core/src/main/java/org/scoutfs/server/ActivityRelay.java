@@ -12,9 +12,10 @@ import org.scoutfs.net.Request;
 import org.scoutfs.net.ServerNetwork;
 
 /**
- * Passes questions of a mount for what another one does on to that, and its answers back. Who asks gives up after two
- * seconds, but a question that was passed on stays until it is answered or the mount is fenced: one that hangs gets no
- * more than {@value #UNANSWERED_MAX}. A question for {@link LeaderReport#RID} is answered here.
+ * Passes questions of a mount for what another one does, or for its file locks, on to that, and its answers back. Who
+ * asks gives up after some seconds, but a question that was passed on stays until it is answered or the mount is
+ * fenced: one that hangs gets no more than {@value #UNANSWERED_MAX}. A question for {@link LeaderReport#RID} is
+ * answered here.
  */
 final class ActivityRelay {
     static final int UNANSWERED_MAX = 16;
@@ -37,7 +38,8 @@ final class ActivityRelay {
      */
     void relay(Request request) throws FsException {
         long rid = ActivityQuestion.of(request.payload()).rid();
-        if (rid == LeaderReport.RID) {
+        boolean activity = request.command() == Command.ACTIVITY;
+        if (activity && rid == LeaderReport.RID) {
             byte[] report = own.get().toBytes();
             request.reply(new ActivityPart(0, report.length, report).toBytes());
             return;
@@ -47,7 +49,7 @@ final class ActivityRelay {
             throw new FsException(Errno.EBUSY, "mount %016x answers no questions for what it does".formatted(rid));
         }
         try {
-            network.send(rid, Command.ACTIVITY, request.payload(), response -> {
+            network.send(rid, request.command(), request.payload(), response -> {
                 answered(rid);
                 Errno error = response.error();
                 if (error == null) {
@@ -58,7 +60,11 @@ final class ActivityRelay {
             });
         } catch (FsException e) {
             answered(rid);
-            throw e;
+            if (activity || e.errno() != Errno.EOPNOTSUPP) {
+                throw e;
+            }
+            // As an error this would be EINVAL on the wire, as for a mount that hangs.
+            request.reply(new ActivityPart(0, 0, new byte[0]).toBytes());
         }
     }
 

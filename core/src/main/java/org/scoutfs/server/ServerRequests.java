@@ -42,6 +42,7 @@ final class ServerRequests {
             request.reply();
         });
         handlers.put(Command.ACTIVITY, services.activity()::relay);
+        handlers.put(Command.FILE_LOCK_LIST, services.activity()::relay);
         return handlers;
     }
 

@@ -17,6 +17,8 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLockEntry;
 import org.scoutfs.filelock.FileLocks;
+import org.scoutfs.filelock.ListedLock;
+import org.scoutfs.filelock.LockReport;
 import org.scoutfs.filelock.Locker;
 import org.scoutfs.filelock.Reach;
 import org.scoutfs.format.wire.RangeLock;
@@ -101,6 +103,17 @@ class FileLocksTest {
 
     private static long count(Cluster.Node node, String counter) {
         return node.get().counters().get(counter).get();
+    }
+
+    @Test
+    void anotherMountListsTheLocksOfAnEmbeddedOne() throws Exception {
+        mount("");
+        assertThat(tryLock(a, exclusive(1, 5, 9))).isTrue();
+
+        String text = cluster.call(() -> b.get().client().fileLocksOf(a.get().rid()));
+
+        assertThat(LockReport.parse(text).locks())
+                .containsExactly(new ListedLock(INO, exclusive(0, 5, 9), false, false, ROOT.pid(), ROOT.uid(), "java"));
     }
 
     @Test

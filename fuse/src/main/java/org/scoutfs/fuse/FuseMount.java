@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLocks;
@@ -46,7 +47,7 @@ public final class FuseMount implements AutoCloseable {
     private final Path mountPoint;
     private final CacheMode cacheMode;
     private final RequestTimeout timeout;
-    private final long connection;
+    private final DeviceNumber device;
     private final Host host;
     private final ConnectionLife life;
     private final FuseParts parts;
@@ -94,7 +95,7 @@ public final class FuseMount implements AutoCloseable {
         this.timeout = negotiated.timeout();
 
         MountTable.@Nullable Entry entry = kernel.entry();
-        this.connection = entry == null ? 0 : MountTable.connection(entry.number());
+        this.device = entry == null ? new DeviceNumber(0, 0) : entry.number();
         this.parts = new FuseParts(kernel, vfs, options, negotiated, ledger, life, host, counters);
         life.of(parts);
     }
@@ -264,7 +265,12 @@ public final class FuseMount implements AutoCloseable {
 
     /** Its number below {@code /sys/fs/fuse/connections}; 0 if the mount could not be found. */
     public long connection() {
-        return connection;
+        return MountTable.connection(device);
+    }
+
+    /** As mount tables and {@code /proc/locks} have it; 0:0 if it is not known. */
+    public DeviceNumber device() {
+        return device;
     }
 
     /** What the kernel may keep; {@link CacheMode#LEASED} if {@link CacheMode#FULL} was asked for. */

@@ -68,6 +68,11 @@ public final class ControlDirectory implements AutoCloseable {
         control.ends.addFirst(stalls::close);
         Map<String, ControlNode> activity =
                 new HashMap<>(fuse == null ? Map.of() : new ActivityFiles(mount, fuse, host).files());
+        if (fuse != null) {
+            FileLockFiles locks = new FileLockFiles(mount, fuse, host);
+            control.ends.addFirst(locks::close);
+            activity.putAll(locks.files());
+        }
         activity.put(Stall.FILE, ControlNode.file(stalls::text));
         ControlTree.Surroundings around = new ControlTree.Surroundings(
                 place, () -> control.state.name().toLowerCase(Locale.ROOT), metadevPath, fences, activity);

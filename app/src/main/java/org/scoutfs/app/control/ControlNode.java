@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Credentials;
 
 /** A file or directory of the control tree. Told apart by identity; methods may be called by any thread. */
 sealed interface ControlNode {
@@ -47,6 +48,15 @@ sealed interface ControlNode {
             sink.accept(text);
         }
     }
+
+    /** Makes a file's contents for one caller. */
+    @FunctionalInterface
+    interface PersonalSource {
+        String now(Credentials who) throws FsException;
+    }
+
+    /** A file to read only, whose contents are made for the caller that opens it. They may be large. */
+    record Personal(PersonalSource source) implements ControlNode {}
 
     /** A file to read only. */
     static File file(Source source) {

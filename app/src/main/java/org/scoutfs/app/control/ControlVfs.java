@@ -17,6 +17,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
+import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.DirectoryVisitor;
 import org.scoutfs.fs.Modes;
@@ -39,6 +40,7 @@ final class ControlVfs implements Vfs {
     private final Map<ControlNode, Long> numbers = Collections.synchronizedMap(new IdentityHashMap<>());
     private final AtomicLong next = new AtomicLong(ROOT_INO);
     private final Timespec time;
+    private final OpenLimit limit = new OpenLimit();
 
     /** A node and the directory it was found in. */
     private record Place(ControlNode node, long parent) {}
@@ -48,6 +50,15 @@ final class ControlVfs implements Vfs {
         @Override
         public boolean writable() {
             return Modes.isWritable(flags);
+        }
+    }
+
+    /** @param limited whether it counts in the {@link OpenLimit} */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record OpenedPersonal(long ino, int flags, byte[] contents, int uid, boolean limited) implements OpenFile {
+        @Override
+        public boolean writable() {
+            return false;
         }
     }
 
@@ -91,6 +102,7 @@ final class ControlVfs implements Vfs {
         return switch (node) {
             case ControlNode.Directory _ -> Modes.S_IFDIR | DIRECTORY_PERMISSIONS;
             case ControlNode.File file -> Modes.S_IFREG | file.permissions();
+            case ControlNode.Personal _ -> Modes.S_IFREG | 0444;
         };
     }
 
@@ -138,31 +150,57 @@ final class ControlVfs implements Vfs {
 
     @Override
     public OpenFile open(Credentials who, long ino, int flags) throws FsException {
-        place(ino);
+        if (place(ino).node() instanceof ControlNode.Personal personal) {
+            return openPersonal(who, ino, flags, personal);
+        }
         if (Modes.isWritable(flags) && !file(ino).isWritable()) {
             throw new FsException(Errno.EACCES);
         }
         return new Opened(ino, flags, new AtomicReference<>(new byte[0]));
     }
 
+    private OpenFile openPersonal(Credentials who, long ino, int flags, ControlNode.Personal file) throws FsException {
+        if (Modes.isWritable(flags)) {
+            throw new FsException(Errno.EACCES);
+        }
+        int uid = who.uid();
+        boolean limited = !who.capable(Capability.SYS_ADMIN);
+        if (limited) {
+            limit.take(uid);
+        }
+        try {
+            return new OpenedPersonal(ino, flags, NameText.encode(file.source().now(who)), uid, limited);
+        } catch (FsException | RuntimeException e) {
+            if (limited) {
+                limit.release(uid);
+            }
+            throw e;
+        }
+    }
+
     @Override
     public void release(OpenFile file) {
-        // holds nothing
+        if (file instanceof OpenedPersonal personal && personal.limited) {
+            limit.release(personal.uid);
+        }
     }
 
     @Override
     public int read(OpenFile file, long offset, MemorySegment dst) throws FsException {
-        AtomicReference<byte[]> known = ((Opened) file).contents;
-        if (offset == 0) {
-            known.set(NameText.encode(file(file.ino()).text()));
-        }
-        byte[] contents = Objects.requireNonNull(known.get());
+        byte[] contents = file instanceof OpenedPersonal personal ? personal.contents : contents((Opened) file, offset);
         if (offset >= contents.length) {
             return 0;
         }
         int count = (int) Math.min(dst.byteSize(), contents.length - offset);
         MemorySegment.copy(contents, (int) offset, dst, ValueLayout.JAVA_BYTE, 0, count);
         return count;
+    }
+
+    private byte[] contents(Opened file, long offset) throws FsException {
+        if (offset == 0) {
+            file.contents.set(NameText.encode(file(file.ino).text()));
+        }
+        return Objects.requireNonNull(file.contents.get());
     }
 
     @Override

@@ -169,6 +169,11 @@ public enum Alert {
             "unmount it and mount it again; until then one host less can die",
             "Programs can use the mount. Another mount has the same quorum slot, or its port failed: 'scoutfs status'"
                     + " on that host says which. Until it is mounted again it counts as missing."),
+    FILE_LOCKS_LOCAL(
+            Severity.WARNING,
+            "file locks do not hold across hosts",
+            "mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it",
+            ""),
     DAEMON_RESTARTED(
             Severity.WARNING,
             "the daemon has died in the last ten minutes, and a new one serves the mount",

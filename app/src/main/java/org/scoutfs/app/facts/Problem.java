@@ -56,7 +56,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     /** As everybody may see it: without a reason that can name a user's file. */
     public Problem withoutFileNames() {
-        if (alert.equals(Alert.PROGRAMS_WAIT.alertName())) {
+        if (alert.equals(Alert.PROGRAMS_WAIT.alertName()) || alert.equals(Alert.FILE_LOCKS_LOCAL.alertName())) {
             // A process has the name of its program's file.
             return new Problem(alert, urgent, where, what.replaceFirst(" by .* \\(process [0-9]+\\)", ""), advice);
         }
@@ -161,6 +161,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case INPUT_OUTPUT_ERROR -> Alert.INPUT_OUTPUT_ERRORS.problem(where, reason, ", the last one");
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
+            case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, reason);
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
     }

@@ -8,6 +8,7 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.StoreFacts;
+import org.scoutfs.common.mounts.LockReach;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;
@@ -94,6 +95,17 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
             return local.stream().anyMatch(MountFacts::isSecure);
         }
 
+        /** How far file locks hold, in words: a line for each mount of this host, or one if they agree. */
+        List<String> fileLocks() {
+            List<LockReach> all = local.stream().map(LockReach::of).toList();
+            boolean agree = all.stream().map(LockReach::words).distinct().count() == 1;
+            return all.stream()
+                    .filter(reach -> !reach.words().isEmpty())
+                    .map(reach -> (agree ? "" : reach.mountPoint() + ": ") + reach.words())
+                    .distinct()
+                    .toList();
+        }
+
         @Override
         public void fields(FieldSink to) {
             to.text("fsid", fsid());
@@ -116,6 +128,7 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
                         scrub.subject() + "_scrub_problems",
                         scrub.last().problems().size());
             }
+            to.rows("file_locks", local.stream().map(LockReach::of).toList());
             to.rows("mounts", mounts);
         }
     }

@@ -49,6 +49,7 @@ final class OverviewText {
                 + (volume.isExclusive() ? ", mounted exclusively" : "") + (volume.isSecure() ? ", secure" : ""));
         line("  data      " + space(volume.data()));
         line("  metadata  " + space(volume.metadata()));
+        volume.fileLocks().forEach(words -> line("  locks     " + words));
         for (MountFacts mount : volume.local()) {
             String version = mount.get("version");
             if (!version.equals(BuildVersion.text())) {

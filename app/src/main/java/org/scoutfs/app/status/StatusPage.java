@@ -118,7 +118,9 @@ final class StatusPage {
         } else {
             page.add("led by {}", volume.leader());
         }
-        page.add("{}</p><div class=\"tiles\">", volume.isExclusive() ? ", mounted exclusively" : "");
+        page.add("{}", volume.isExclusive() ? ", mounted exclusively" : "");
+        volume.fileLocks().forEach(words -> page.add("; {}", words));
+        page.add("</p><div class=\"tiles\">");
         space("Data", volume.data());
         space("Metadata", volume.metadata());
         Map<History.Flow, List<Double>> rates = look.rates().getOrDefault(volume.fsid(), Map.of());

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.scoutfs.app.support.SupportArchive.Part;
 import org.scoutfs.app.support.SupportArchive.Target;
 import org.scoutfs.common.Questions;
+import org.scoutfs.common.mounts.ClusterLocks;
 import org.scoutfs.common.mounts.ControlSource;
 import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
@@ -52,13 +53,14 @@ final class MountParts {
                 new Part("Java threads of " + ident, 3 * ANSWER_MS, to -> threads(pid(ident), place, to)));
     }
 
-    /** All but the directory of counters: they are in {@code figures}. */
+    /** All but the directory of counters: they are in {@code figures}. The list of file locks has users' paths. */
     private static void files(Path directory, String place, Target to) throws IOException, InterruptedException {
         // its daemon may hang, or may be dead
         Path real = directory.toRealPath();
         try (Stream<Path> found = Files.walk(real, DEPTH)) {
-            List<Path> files = found.filter(
-                            file -> !file.startsWith(real.resolve("counters")) && Files.isRegularFile(file))
+            List<Path> files = found.filter(file -> !file.startsWith(real.resolve("counters"))
+                            && !file.endsWith(ClusterLocks.FILE)
+                            && Files.isRegularFile(file))
                     .toList();
             read(files, real, place, to);
         } catch (UncheckedIOException e) {

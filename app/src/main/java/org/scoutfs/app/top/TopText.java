@@ -13,6 +13,7 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.bulk.QueueLength;
 import org.scoutfs.common.ByteSizes;
+import org.scoutfs.common.Users;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.common.output.Columns;
 import org.scoutfs.error.Counted;

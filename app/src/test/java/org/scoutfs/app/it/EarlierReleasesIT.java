@@ -1,11 +1,13 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -197,6 +199,90 @@ class EarlierReleasesIT {
 
     private static List<String> with(List<String> words, String... more) {
         return Stream.concat(words.stream(), Stream.of(more)).toList();
+    }
+
+    @Test
+    void fileLocksHoldAmongPresentMountsAndTheEarlierOneIsNamed() throws Exception {
+        Path old = Files.createDirectory(dir.resolve("old"));
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 2, "file_locks=cluster");
+                LockHolders programs = new LockHolders()) {
+            Path present = cluster.mountPoint(1);
+            mountEarlier("", old);
+            try {
+                programs.hold(List.of(), cluster.mountPoint(0).resolve("f"));
+                assertThat(Programs.run(60, List.of("flock", "-n", "-E", "7", present + "/f", "true"))
+                                .exitCode())
+                        .isEqualTo(7);
+                saysOfLocks(present, cluster.log(1), "is of the kernel module or an earlier release");
+            } finally {
+                Unmount.unmount(old, Unmount.How.CLEAN, 60);
+            }
+        }
+    }
+
+    @Test
+    void fileLocksAreLocalUnderAnEarlierLeaderAndBarTheWayBack() throws Exception {
+        Path old = Files.createDirectory(dir.resolve("old"));
+        try (TestVolume volume = TestVolume.create(dir, PORT);
+                LockHolders programs = new LockHolders()) {
+            Path present = volume.mountPoint();
+            mountEarlier("quorum_slot_nr=0,", old);
+            try {
+                String options = "file_locks=cluster,metadev_path=" + volume.meta();
+                Programs.scoutfs(
+                        "mount",
+                        "--log=" + volume.log(),
+                        "-o",
+                        options,
+                        volume.data().toString(),
+                        present.toString());
+                programs.hold(List.of(), present.resolve("f"));
+                saysOfLocks(present, volume.log(), "the kernel module or an earlier release leads");
+                assertThat(Programs.scoutfs("locks", present.toString())).contains("flock,local");
+
+                ProcessHandle daemon = LocalMounts.daemonOf(present);
+                Programs.Result back = Programs.run(120, List.of("env", JAVA, earlier, "restart", present.toString()));
+                assertThat(back.exitCode()).as(back.output()).isNotZero();
+                assertThat(back.output()).contains("is not restarted", "unmount and mount again");
+                assertThat(LocalMounts.daemonOf(present)).isNotNull().isEqualTo(daemon);
+                assertThat(Programs.run(60, List.of("flock", "-n", "-E", "7", present + "/f", "true"))
+                                .exitCode())
+                        .isEqualTo(7);
+            } finally {
+                for (Path place : List.of(present, old)) {
+                    if (LocalMounts.at(place) != null) {
+                        Unmount.unmount(place, new Unmount.How(true, true), 60);
+                    }
+                }
+            }
+        }
+    }
+
+    private void mountEarlier(String options, Path place) throws Exception {
+        TestVolume volume = TestVolume.existing(dir);
+        String log = "--log=" + dir.resolve("earlier.log");
+        String all = options + "metadev_path=" + volume.meta();
+        Programs.succeed(
+                120,
+                List.of(
+                        "env",
+                        JAVA,
+                        earlier,
+                        "mount",
+                        log,
+                        "-o",
+                        all,
+                        volume.data().toString(),
+                        place.toString()));
+    }
+
+    private static void saysOfLocks(Path mountPoint, Path log, String reason) throws Exception {
+        await().atMost(60, TimeUnit.SECONDS)
+                .untilAsserted(
+                        () -> assertThat(LockListIT.problems(mountPoint)).anyMatch(what -> what.contains(reason)));
+        assertThat(log).content().contains(reason);
+        assertThat(Programs.scoutfs("locks", mountPoint.toString()))
+                .contains(mountPoint + "/f", ") is of the kernel module or an earlier release");
     }
 
     /** Three mounts are upgraded one after the other, and go back. */

@@ -224,6 +224,7 @@ class GoldenCommandsIT {
         words.put("get-referring-entries", List.of("-p", at("/"), "2561"));
         words.put("ino-path", List.of("-p", at("/"), "2561"));
         words.put("list-hidden-xattrs", List.of(at("/tags/t1")));
+        words.put("locks", List.of(at("/")));
         words.put("mounts", List.of(volume.meta().toString()));
         words.put("print", List.of("-S", volume.meta().toString()));
         words.put("quorum status", List.of(volume.meta().toString()));

@@ -64,6 +64,19 @@ class StatusCommandTest {
     }
 
     @Test
+    void localFileLocksAreNoProblemUntilTheDaemonReportsOne() throws Exception {
+        Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Files.writeString(mount.resolve("file_locks"), "reach local\nlocal 1\n");
+        assertThat(status().exitCode()).isZero();
+        assertThat(status().out()).contains("  locks     file locks hold on this host only\n");
+        assertThat(status("--json").out()).contains("{\"mountpoint\":\"/mnt/a\",\"reach\":\"local\"}");
+
+        Files.writeString(mount.resolve("troubles"), "file_locks inode 7 was locked\n");
+        assertThat(status().exitCode()).isEqualTo(1);
+        assertThat(status().out()).contains("do not hold across hosts: inode 7 was locked\n", "file_locks=cluster");
+    }
+
+    @Test
     void namesTheHostThatHoldsProgramsUp() throws Exception {
         Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
 
@@ -150,8 +163,8 @@ class StatusCommandTest {
             for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 objects += token == tools.jackson.core.JsonToken.START_OBJECT ? 1 : 0;
             }
-            // itself, two problems, a volume with its mount, a store
-            assertThat(objects).isEqualTo(6);
+            // itself, two problems, a volume with its mount and its file locks, a store
+            assertThat(objects).isEqualTo(7);
         }
         assertThat(out).contains("\"state\":\"urgent\"", "\"alert\":\"ScoutfsNoLeader\"", "\"archiving\":false");
     }

@@ -30,6 +30,7 @@ class SupportCommandTest {
         Files.writeString(directory.resolve("server"), "10.1.2.3:42000\n");
         Files.writeString(directory.resolve("options"), "https://me:hunter2@customer.example/\n");
         Files.writeString(directory.resolve("log"), "client connected to 10.1.2.3:42000, password=hunter2\n");
+        Files.writeString(directory.resolve("file_lock_list"), "paths of users");
         return directory;
     }
 
@@ -65,6 +66,7 @@ class SupportCommandTest {
         assertThat(Files.readString(found.resolve("mounts/" + IDENT + "/log")))
                 .isEqualTo("client connected to 10.1.2.3:42000, password=(taken out)\n");
         assertThat(found.resolve("mounts/" + IDENT + "/options")).hasContent("https://taken-out@customer.example/");
+        assertThat(found.resolve("mounts/" + IDENT + "/file_lock_list")).doesNotExist();
         assertThat(found.resolve("host/versions.txt")).content().contains("scoutfs ", "Java ");
         assertThat(found.resolve("status.txt")).content().contains("/mnt/big customer", "exit code ");
         assertThat(found.resolve("report.txt")).content().contains("not taken  process of " + IDENT);

@@ -23,7 +23,7 @@ public final class MountReader {
     private static final long PATIENCE_MS = 2_000;
     private static final List<String> STATE = names("""
         fsid rid pid state waits_for mountpoint mounted_secs last_commit_secs locks_held server
-        mount_options/metadev_path quorum/is_leader quorum/status
+        mount_options/metadev_path quorum/is_leader quorum/status file_locks
         """);
     private static final List<String> FACTS = names("""
         version format_version missing_leader quorum/failure options figures troubles stalls latencies

@@ -1,4 +1,4 @@
-package org.scoutfs.app.top;
+package org.scoutfs.common;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +9,8 @@ import java.util.Map;
 import org.scoutfs.libc.ShownText;
 
 /** Names of this host's users. Those that only a directory service knows stay numbers: it may not answer. */
-record Users(Map<Integer, String> names) {
-    static Users read() {
+public record Users(Map<Integer, String> names) {
+    public static Users read() {
         Map<Integer, String> names = new HashMap<>();
         try {
             for (String line : Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1)) {
@@ -25,7 +25,7 @@ record Users(Map<Integer, String> names) {
         return new Users(names);
     }
 
-    String name(int uid) {
+    public String name(int uid) {
         return names.getOrDefault(uid, Integer.toUnsignedString(uid));
     }
 }

@@ -42,7 +42,7 @@ public final class MountHelp {
                 "file_locks",
                 "local|cluster",
                 "local",
-                "Whether flock and fcntl locks hold across hosts. That makes each close slower.",
+                "Whether flock and fcntl locks hold across hosts. Each close gets slower.",
                 false));
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));

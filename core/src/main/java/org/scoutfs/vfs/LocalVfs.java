@@ -197,6 +197,11 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
+    public boolean knowsSize(long ino) {
+        return takesStores(ino) || fs.context().locks().isInodeGranted(ino, LockMode.READ);
+    }
+
+    @Override
     public boolean takesStores(long ino) {
         return fs.context().locks().isInodeGranted(ino, LockMode.WRITE);
     }

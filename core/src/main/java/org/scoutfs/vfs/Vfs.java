@@ -89,6 +89,11 @@ public interface Vfs {
         return true;
     }
 
+    /** Whether {@link #readSize} gets in without asking the others, at this moment; also during a revocation. */
+    default boolean knowsSize(long ino) {
+        return true;
+    }
+
     /** Whether {@link #writeMapped} gets in without asking the others, at this moment; also during a revocation. */
     default boolean takesStores(long ino) {
         return true;

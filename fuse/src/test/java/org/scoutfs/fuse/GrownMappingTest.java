@@ -46,4 +46,25 @@ class GrownMappingTest {
             assertThat(c.number("peek", map, FAR)).isEqualTo('l');
         }
     }
+
+    /** As a new leader does, if the old one has not got the answer. */
+    @Test
+    void aRepeatedRevocationDoesNotWaitForTheLockThatHasGone() throws Exception {
+        try (Mounted m = new Mounted(FuseOptions.of("memory").withCalm(0))) {
+            Client c = m.client();
+            assertThat(c.number("put", m.path("f"), "short")).isEqualTo(5);
+            long fd = c.number("open", m.path("f"), O_RDWR);
+            long ino = Long.parseLong(c.call("stat", m.path("f")).split(" ", -1)[0]);
+            MemoryVfs.Revocation revocation = m.vfs.revoke(ino);
+            revocation.tellOwner(false);
+            revocation.drain();
+            revocation.lower();
+
+            revocation.tellOwner(false);
+            revocation.lower();
+            revocation.finish();
+
+            assertThat(c.call("pread", fd, 0, 5)).isEqualTo("'short'");
+        }
+    }
 }

@@ -98,7 +98,7 @@ public class MemoryVfs implements Vfs {
         public void tellOwner(boolean keepReadable) {
             long first = ino >>> 10 << 10;
             downgrade = keepReadable;
-            locks.admit(ino, true);
+            locks.admit(ino, !lowered);
             owner.revoke(first, first + 1023, keepReadable);
             locks.admit(ino, false);
         }
@@ -272,6 +272,11 @@ public class MemoryVfs implements Vfs {
     }
 
     /** Past the gate: a size that a revocation looks up does not wait for a stat that is slow. */
+    @Override
+    public boolean knowsSize(long ino) {
+        return locks.letsAdmittedIn(ino);
+    }
+
     @Override
     public void readSize(long ino, PageFill told) throws FsException {
         if (failsToReadSizes) {

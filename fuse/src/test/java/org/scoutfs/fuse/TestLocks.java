@@ -74,6 +74,13 @@ final class TestLocks {
         }
     }
 
+    boolean letsAdmittedIn(long ino) {
+        Group group = group(ino >>> 10);
+        synchronized (group) {
+            return !group.revoking || group.admitting;
+        }
+    }
+
     /** Operations that wait for a revoked group. */
     int waiters() {
         return waiters.get();

@@ -32,7 +32,8 @@ import org.scoutfs.vfs.Vfs;
  *   <li>with the next READ of the file, before it is answered: what it brings may be what makes a program look behind
  *       the old end;
  *   <li>soon in any case, for programs hear of it in other ways, too. That takes the lock from the mount that makes the
- *       file longer, so the pauses grow while it goes on changing.
+ *       file longer, so the pauses grow while it goes on changing;
+ *   <li>when a program gets a file lock from another mount.
  * </ul>
  *
  * <p>A size that is too large would be worse than one that is too small. It is sent only if the file was not truncated
@@ -224,9 +225,24 @@ public final class GrownFiles implements AutoCloseable {
      * looked up now. A close on another mount waits for that. Returns when no size is on its way.
      */
     public void tellAll(long firstIno, long lastIno) {
-        if (!any) {
-            return;
+        if (any) {
+            // A new leader demands a lock again that has gone already, and grants it only after the answer.
+            if (vfs.knowsSize(firstIno)) {
+                staleAndOpen(firstIno, lastIno).forEach(this::look);
+            }
+            await(firstIno, lastIno);
         }
+    }
+
+    /** Returns when the kernel knows how long all open files have become, or the caller is being killed. */
+    public void tellAll() {
+        if (any) {
+            staleAndOpen(0, -1).forEach(this::tryLook);
+            await(0, -1);
+        }
+    }
+
+    private List<Long> staleAndOpen(long firstIno, long lastIno) {
         List<Long> stale = new ArrayList<>();
         lock.lock();
         try {
@@ -239,8 +255,7 @@ public final class GrownFiles implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        handles.open(stale).forEach(this::look);
-        await(firstIno, lastIno);
+        return handles.open(stale);
     }
 
     private static boolean within(long firstIno, long ino, long lastIno) {
@@ -248,6 +263,13 @@ public final class GrownFiles implements AutoCloseable {
     }
 
     private void look(long ino) {
+        if (!tryLook(ino)) {
+            // Deleted, or the mount ends: there is nothing to tell.
+            forget(List.of(ino));
+        }
+    }
+
+    private boolean tryLook(long ino) {
         int truncationsBefore = truncations(ino);
         HeldSize size = new HeldSize(ino);
         try {
@@ -255,9 +277,9 @@ public final class GrownFiles implements AutoCloseable {
             if (size.held) {
                 tell(ino, size.bytes, truncationsBefore);
             }
+            return true;
         } catch (FsException e) {
-            // Deleted, or the mount ends: there is nothing to tell.
-            forget(List.of(ino));
+            return false;
         }
     }
 

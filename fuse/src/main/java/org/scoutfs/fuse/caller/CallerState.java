@@ -72,12 +72,12 @@ public final class CallerState {
                 && status.contains("\nTracerPid:\t0\n");
     }
 
-    /** Whether the thread will handle a signal as soon as its system call ends. */
+    /** Whether a thread that waits for a reply will handle a signal as soon as it has it. */
     public boolean hasSignal(int tid) {
         try {
             String status = files.read(tid, "status");
-            // Which of several threads takes a signal of their process is not shown.
-            long shared = status.contains("\nThreads:\t1\n") ? signals(status, "ShdPnd:") : 0;
+            // A signal of the process is for the thread that it has woken, whose further wait only a kill ends.
+            long shared = status.contains("\nState:\tD") ? signals(status, "ShdPnd:") : 0;
             return ((signals(status, "SigPnd:") | shared) & ~signals(status, "SigBlk:")) != 0;
         } catch (IOException | NumberFormatException e) {
             return false;

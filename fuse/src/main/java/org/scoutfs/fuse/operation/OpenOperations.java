@@ -15,6 +15,7 @@ import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Request;
+import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.protocol.Wire.CreateIn;
 import org.scoutfs.fuse.protocol.Wire.FlushIn;
 import org.scoutfs.fuse.protocol.Wire.OpenIn;
@@ -50,7 +51,16 @@ final class OpenOperations {
             handle.share();
             openFlags &= ~OpenOut.NOFLUSH;
         }
-        return x.reply().open(0, fh, openFlags);
+        return x.reply().open(0, fh, mustNotFlush(file) ? openFlags | OpenOut.NOFLUSH : openFlags);
+    }
+
+    /**
+     * Before a FLUSH older kernels take the inode's mutex, which a write holds while it waits for offline contents. An
+     * archive agent that closes the file between two parts would never stage the second. POSIX locks that are taken
+     * through such a handle end with its RELEASE.
+     */
+    private boolean mustNotFlush(OpenFile file) {
+        return file.hadOfflineContents() && session.terms.minor() < Wire.MINOR_AWAITS_WRITE_BACK;
     }
 
     /** The handle of a file that was there before. */

@@ -10,6 +10,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class FileLockTable {
 
     private final Map<Long, List<LockRequest>> requestsOf = new HashMap<>();
     private long lastTicket;
+    private final AtomicLong handovers = new AtomicLong();
 
     /** @param locked runs the step of a timer under the mutex */
     FileLockTable(
@@ -68,6 +70,11 @@ final class FileLockTable {
 
     List<LockedFile> all() {
         return List.copyOf(files.values());
+    }
+
+    /** Also without the mutex. */
+    long handovers() {
+        return handovers.get();
     }
 
     private LockedFile file(long ino) {
@@ -145,6 +152,9 @@ final class FileLockTable {
     }
 
     private void decided(LockedFile file, LockRequest request, FileLockNotice verdict) {
+        if (verdict.kind() == Kind.ALONE || verdict.kind() == Kind.GRANT) {
+            handovers.incrementAndGet();
+        }
         switch (verdict.kind()) {
             case ALONE -> {
                 file.alone = true;

@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.operation;
 
+import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLockEntry;
@@ -11,6 +12,7 @@ import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.Wire.LockIn;
 import org.scoutfs.fuse.protocol.Wire.LockOut;
+import org.scoutfs.fuse.size.GrownFiles;
 import org.scoutfs.fuse.transport.Exchange;
 
 /**
@@ -19,9 +21,16 @@ import org.scoutfs.fuse.transport.Exchange;
  */
 final class LockOperations {
     private final FileLocks locks;
+    private final WalGuard guard;
+    private final GrownFiles grown;
 
-    LockOperations(FileLocks locks) {
+    /** {@link FileLocks#handovers} after which the kernel was told all sizes. */
+    private volatile long sizesTold = -1;
+
+    LockOperations(Session session, FileLocks locks, Counters counters) {
+        this.guard = new WalGuard(session.vfs, locks, counters.get("file_lock_wal_refused"));
         this.locks = locks;
+        this.grown = session.cache.grown;
     }
 
     int get(Exchange x) throws FsException {
@@ -30,7 +39,7 @@ final class LockOperations {
         if (r.int32(LockIn.TYPE) == LockIn.UNLOCK) {
             throw new FsException(Errno.EINVAL);
         }
-        FileLockEntry found = locks.test(x.ino(), lock(r), locker(r));
+        FileLockEntry found = guard.test(x.ino(), lock(r), locker(r));
         ReplyBuffer reply = x.reply();
         reply.put64(LockOut.START, found == null ? 0 : found.lock().start());
         reply.put64(LockOut.END, found == null ? 0 : found.lock().end());
@@ -45,12 +54,29 @@ final class LockOperations {
         Request r = x.request();
         if (r.int32(LockIn.TYPE) == LockIn.UNLOCK) {
             locks.unlock(x.ino(), lock(r), locker(r));
-        } else if (r.opcode() == Opcode.SETLKW) {
+            return 0;
+        }
+        if (r.opcode() == Opcode.SETLKW) {
             locks.lock(x.ino(), lock(r), locker(r));
-        } else if (!locks.tryLock(x.ino(), lock(r), locker(r))) {
+        } else if (!guard.tryLock(x.ino(), lock(r), locker(r))) {
             return -Errno.EAGAIN.number();
         }
+        tellSizes(x);
         return 0;
+    }
+
+    /**
+     * The last holder may have made a file longer, this one or another, and a mapping gets SIGBUS behind the end that
+     * the kernel knows. All else that the kernel keeps has gone with the cluster locks.
+     */
+    private void tellSizes(Exchange x) {
+        long handovers = locks.handovers();
+        if (handovers != sizesTold) {
+            grown.tellAll();
+            if (!x.isKilled()) {
+                sizesTold = handovers;
+            }
+        }
     }
 
     private static RangeLock lock(Request r) throws FsException {

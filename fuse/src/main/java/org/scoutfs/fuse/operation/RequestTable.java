@@ -106,7 +106,7 @@ final class RequestTable {
         row(Opcode.IOCTL, ioctls::ioctl, FREE, CHANGES, NEVER, AFTER_STORES);
 
         if (session.locks != null) {
-            var locks = new LockOperations(session.locks);
+            var locks = new LockOperations(session, session.locks, counters);
             // They leave the volume alone, and can be repeated: a restart need not wait for them.
             row(Opcode.GETLK, locks::get, FREE, READS, NEVER);
             row(Opcode.SETLK, locks::set, FREE, READS, NEVER);

@@ -121,10 +121,11 @@ def dead_holder(cluster: Cluster) -> None:
     dying, waiting = others(leader)
     queues = Queues(cluster, dying, waiting)
     queues.expect_held("at first")
-    pid, request = int(cluster.fact(dying, "pid")), f"fence/{cluster.fact(dying, 'rid')}/fenced"
+    # Now, since a search among the runtime directories would wait for the stopped daemon.
+    pid, request = int(cluster.fact(dying, "pid")), f"{cluster.runtime(leader)}/fence/{cluster.fact(dying, 'rid')}"
     os.kill(pid, signal.SIGSTOP)
     try:
-        until(lambda: cluster.fact(leader, request), "a fence request")
+        until(lambda: os.path.exists(request), "a fence request")
         queues.expect_waiting()
     finally:
         os.kill(pid, signal.SIGKILL)

@@ -133,7 +133,7 @@ def wal(cluster: Cluster) -> None:
         first = Process()
         first(connect, paths[mount], "wal")
         expect(Process()(try_to_read, paths[other]), "disk I/O error", "a second host")
-        expect(f"{paths[other].name}-shm" in cluster.log(other), True, "a line in its log")
+        expect("SQLite database in WAL mode" in cluster.log(other), True, "a line in its log")
         first(disconnect)
         visitors = [(Process(), writes) for writes in (True, True, False)]
         for process, writes in visitors:

@@ -11,7 +11,6 @@ import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.filelock.Locker;
 import org.scoutfs.format.wire.RangeLock;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.ShownText;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
@@ -43,18 +42,15 @@ final class WalGuard {
     @Nullable
     FileLockEntry test(long ino, RangeLock lock, Locker locker) throws FsException {
         FileLockEntry found = locks.test(ino, lock, locker);
-        if (isInUseByte(lock) && isForeign(found)) {
-            String name = sharedMemoryName(ino);
-            if (name != null) {
-                throw refusal(ino, name);
-            }
+        if (isInUseByte(lock) && isForeign(found) && isSharedMemory(ino)) {
+            throw refusal(ino);
         }
         return found;
     }
 
     /** As {@link FileLocks#tryLock}. Another host may have begun to use the database since the test. */
     boolean tryLock(long ino, RangeLock lock, Locker locker) throws FsException {
-        if (!isInUseByte(lock) || lock.exclusive() || sharedMemoryName(ino) == null) {
+        if (!isInUseByte(lock) || lock.exclusive() || !isSharedMemory(ino)) {
             return locks.tryLock(ino, lock, locker);
         }
         if (!joining.add(ino)) {
@@ -83,24 +79,22 @@ final class WalGuard {
         return found != null && found.locker().equals(Locker.FOREIGN);
     }
 
-    /** Null if the file has another name. */
-    private @Nullable String sharedMemoryName(long ino) throws FsException {
+    private boolean isSharedMemory(long ino) throws FsException {
         return vfs.archiveQueries().referringEntries(SimpleCredentials.root(), ino, 0, 0, 1).stream()
-                .map(entry -> NameText.decode(entry.name()))
-                .filter(name -> name.endsWith("-shm"))
-                .findAny()
-                .orElse(null);
+                .anyMatch(entry -> NameText.decode(entry.name()).endsWith("-shm"));
     }
 
-    /** Programs see only the number, so the first refusal is logged, and each 2^n-th. */
-    private FsException refusal(long ino, String name) {
+    /**
+     * Programs see only the number, so the first refusal is logged, and each 2^n-th. All users may read the log: it
+     * gets no name.
+     */
+    private FsException refusal(long ino) {
         refused.increment();
         if (Long.bitCount(refused.get()) == 1) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "a lock on {0} (inode {1}) was refused: another host uses this SQLite database in WAL mode, which"
+                    "a lock on inode {0} was refused: another host uses this SQLite database in WAL mode, which"
                             + " needs shared memory. Use it on one host at a time, or set PRAGMA journal_mode=DELETE",
-                    ShownText.of(name),
                     Long.toUnsignedString(ino));
         }
         return new FsException(Errno.ENOLCK);

@@ -26,6 +26,7 @@
         <module>fuse</module>
         <module>common</module>
         <module>archive</module>
+        <module>tape</module>
         <module>app</module>
         <module>bench</module>
         <module>summary</module>
@@ -150,6 +151,11 @@
                 <version>${project.version}</version>
                 <type>test-jar</type>
                 <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.scoutfs</groupId>
+                <artifactId>scoutfs-tape</artifactId>
+                <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.scoutfs</groupId>

@@ -27,6 +27,10 @@
             <artifactId>scoutfs-common</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.scoutfs</groupId>
+            <artifactId>scoutfs-tape</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit</artifactId>
         </dependency>

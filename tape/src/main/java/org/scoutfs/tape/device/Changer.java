@@ -1,0 +1,193 @@
+package org.scoutfs.tape.device;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.Command.Cdb;
+import org.scoutfs.tape.device.TapeException.Kind;
+import org.scoutfs.tape.scsi.ScsiDevice;
+
+/** The robot of a library. It keeps no inventory: operators move cartridges, too. */
+public final class Changer implements Closeable {
+    private static final int ADDRESS_PAGE = 0x1d;
+    private static final int MODE_BYTES = 252;
+    private static final int STATUS_BYTES = 64 * 1024;
+    /** A library scans all its slots after its door was open. */
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(30);
+
+    private record Range(Element.Type type, int first, int count) {}
+
+    /** What READ ELEMENT STATUS is asked for. Some libraries refuse barcodes and identifiers together. */
+    private enum Detail {
+        NONE,
+        BARCODES,
+        IDENTIFIERS
+    }
+
+    private final Unit unit;
+
+    /** Sends nothing. Closing the changer closes the device. */
+    public Changer(ScsiDevice device, HostClock clock) {
+        this.unit = new Unit(device, clock, _ -> {});
+    }
+
+    public String name() {
+        return unit.device.name();
+    }
+
+    public Identity identity() throws IOException {
+        return Identity.of(unit);
+    }
+
+    /** Waits while the library starts or scans its slots. */
+    public void awaitReady() throws IOException {
+        long start = unit.clock.nanoTime();
+        while (true) {
+            try {
+                checkReady();
+                return;
+            } catch (TapeException e) {
+                if (!Unit.isBecomingReady(e) || unit.clock.nanoTime() - start >= READY_TIMEOUT.toNanos()) {
+                    throw e;
+                }
+                unit.pause();
+            }
+        }
+    }
+
+    /** As {@link #awaitReady} without waiting. */
+    public void checkReady() throws IOException {
+        for (int attentions = 0; ; attentions++) {
+            try {
+                unit.run(Command.TEST_UNIT_READY.cdb());
+                return;
+            } catch (TapeException e) {
+                if (!Unit.isAttention(e) || attentions == Unit.MAX_ATTENTIONS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** All elements, by type and address, once the library is ready. */
+    public List<Element> elements() throws IOException {
+        awaitReady();
+        List<Element> elements = new ArrayList<>();
+        for (Range range : ranges()) {
+            List<Element> found = readIfSupported(range, Detail.BARCODES);
+            if (found.isEmpty()) {
+                found = read(range, Detail.NONE);
+            }
+            List<Element> named =
+                    range.type() == Element.Type.DRIVE ? readIfSupported(range, Detail.IDENTIFIERS) : List.of();
+            for (Element element : found) {
+                elements.add(named.stream()
+                        .filter(other -> other.address() == element.address())
+                        .findFirst()
+                        .map(other -> element.withIdentifier(other.identifier()))
+                        .orElse(element));
+            }
+        }
+        return List.copyOf(elements);
+    }
+
+    /** The element that is this drive; empty unless exactly one has its serial number. */
+    public static Optional<Element> elementOf(Identity drive, List<Element> elements) {
+        List<Element> matches =
+                elements.stream().filter(element -> element.isDrive(drive)).toList();
+        return matches.size() == 1 ? Optional.of(matches.getFirst()) : Optional.empty();
+    }
+
+    /**
+     * Moves a cartridge between two addresses. Unload a drive before taking from it.
+     *
+     * @throws TapeException with {@link Kind#POSITION_LOST} if the library was opened or reset since {@link #elements}:
+     *     nothing has moved, and another cartridge may be there. After any failure, read the elements again.
+     */
+    public void move(int from, int to) throws IOException {
+        if ((from | to) >>> 16 != 0) {
+            throw new IllegalArgumentException("element addresses " + from + " and " + to);
+        }
+        int robot = ranges().stream()
+                .filter(range -> range.type() == Element.Type.ROBOT)
+                .mapToInt(Range::first)
+                .findFirst()
+                .orElse(0);
+        unit.run(Command.MOVE_MEDIUM.cdb().with(2, 2, robot).with(4, 2, from).with(6, 2, to));
+    }
+
+    /** The flags that are set, which reading clears; empty if the library has no TapeAlert. */
+    public Optional<List<TapeAlert>> alerts() throws IOException {
+        return TapeAlert.read(unit, Identity.Type.CHANGER);
+    }
+
+    @Override
+    public void close() throws IOException {
+        unit.device.close();
+    }
+
+    /** Those that are not empty, from the mode page that has a first address and a count for each type. */
+    private List<Range> ranges() throws IOException {
+        Cdb withoutDescriptors = Command.MODE_SENSE.cdb().with(1, 1, 0x08);
+        Answer mode = unit.query(withoutDescriptors.with(2, 1, ADDRESS_PAGE).with(4, 1, MODE_BYTES), MODE_BYTES);
+        Answer page = mode.part(4 + mode.u8(3), 18);
+        if ((page.u8(0) & 0x3f) != ADDRESS_PAGE) {
+            throw page.malformed("page 0x%02x instead of the element addresses".formatted(page.u8(0) & 0x3f));
+        }
+        List<Range> ranges = new ArrayList<>();
+        for (Element.Type type : Element.Type.values()) {
+            Range range = new Range(type, page.u16(4 * type.code - 2), page.u16(4 * type.code));
+            if (range.first() + range.count() > 0x1_0000) {
+                throw page.malformed(range.count() + " elements from address " + range.first());
+            }
+            if (range.count() > 0) {
+                ranges.add(range);
+            }
+        }
+        return ranges;
+    }
+
+    private List<Element> readIfSupported(Range range, Detail detail) throws IOException {
+        try {
+            return read(range, detail);
+        } catch (TapeException e) {
+            if (e.kind() != Kind.REFUSED) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private List<Element> read(Range range, Detail detail) throws IOException {
+        int maxBytes = Math.min(STATUS_BYTES - 4, unit.device.maxTransferBytes());
+        int end = range.first() + range.count();
+        List<Element> elements = new ArrayList<>();
+        for (int next = range.first(); next < end; ) {
+            Answer answer = unit.query(
+                    Command.READ_ELEMENT_STATUS
+                            .cdb()
+                            .with(1, 1, (detail == Detail.BARCODES ? 0x10 : 0) | range.type().code)
+                            .with(2, 2, next)
+                            .with(4, 2, end - next)
+                            .with(6, 1, detail == Detail.IDENTIFIERS ? 1 : 0)
+                            .with(7, 3, maxBytes),
+                    maxBytes);
+            List<Element> part = ElementStatus.parse(answer, range.type());
+            if (part.isEmpty()) {
+                throw answer.malformed("no status of element " + next);
+            }
+            for (Element element : part) {
+                if (element.address() < next || element.address() >= end) {
+                    throw answer.malformed("element " + element.address() + ", expected " + next + " to " + (end - 1));
+                }
+                elements.add(element);
+                next = element.address() + 1;
+            }
+        }
+        return elements;
+    }
+}

@@ -1,0 +1,408 @@
+package org.scoutfs.tape.device;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.Command.Cdb;
+import org.scoutfs.tape.device.TapeException.Kind;
+import org.scoutfs.tape.device.Unit.Done;
+import org.scoutfs.tape.scsi.ScsiDevice;
+import org.scoutfs.tape.scsi.ScsiDevice.Direction;
+import org.scoutfs.tape.scsi.Sense;
+
+/**
+ * A tape drive, with blocks of variable length in the first partition.
+ *
+ * <p>Begin with {@link #awaitReady} or {@link #load}, then {@link #useVariableBlocks}, then {@link #rewind}.
+ *
+ * <p>A drive that was reset stands at the beginning of the tape, and a write there destroys all of it. So at first, and
+ * after any failure that may have moved the tape or lost buffered data, reading, writing and relative moves fail with
+ * {@link Kind#POSITION_LOST} until {@link #rewind}, {@link #locate}, {@link #spaceToEnd} or {@link #load} has
+ * succeeded. After such a failure the caller must also check that the cartridge is still the same.
+ */
+public final class Drive implements Closeable {
+    /** What {@link #read} returns at a filemark. */
+    public static final int FILEMARK = 0;
+
+    /** {@link Position#file} if the drive does not count files. */
+    public static final long UNKNOWN = -1;
+
+    /** How a write succeeded. */
+    public enum Written {
+        OK,
+        /** It is written, and the cartridge is nearly full: finish soon. */
+        EARLY_WARNING
+    }
+
+    /** @param maxBytes the lesser of what drive and adapter allow */
+    public record BlockLimits(int minBytes, int maxBytes) {}
+
+    /**
+     * Where the next block would be read or written.
+     *
+     * @param block how many blocks and filemarks come before
+     * @param file how many filemarks come before, or {@link #UNKNOWN}
+     */
+    public record Position(long block, long file) {}
+
+    /** Of the loaded cartridge, without compression. */
+    public record Capacity(long remainingBytes, long totalBytes) {}
+
+    private static final int MAX_BLOCK_BYTES = 0xff_ffff;
+    private static final int MAX_SPACE_COUNT = 0x7f_ffff;
+    private static final int SPACE_FILEMARKS = 1;
+    private static final int SPACE_END_OF_DATA = 3;
+    private static final int MODE_BYTES = 12;
+
+    private final Unit unit;
+    private boolean positioned;
+    /** Whether the drive has accepted writes that may still be in its buffer alone. */
+    private boolean buffered;
+
+    /** Sends nothing. Closing the drive closes the device. */
+    public Drive(ScsiDevice device, HostClock clock) {
+        this.unit = new Unit(device, clock, this::failed);
+    }
+
+    public String name() {
+        return unit.device.name();
+    }
+
+    public Identity identity() throws IOException {
+        return Identity.of(unit);
+    }
+
+    /** As {@link #awaitReady(Duration)}, failing at once if the drive is empty. */
+    public void awaitReady() throws IOException {
+        awaitReady(Duration.ZERO);
+    }
+
+    /**
+     * Waits while the drive loads or calibrates a cartridge. Afterwards the position is unknown and the cartridge may
+     * be another: resets and changes are reported only if they may have lost writes.
+     *
+     * @param forCartridge how long the drive may say that it is empty, as it does for a moment after a move
+     */
+    public void awaitReady(Duration forCartridge) throws IOException {
+        long start = unit.clock.nanoTime();
+        while (true) {
+            try {
+                checkReady();
+                return;
+            } catch (TapeException e) {
+                Duration limit = e.kind() == Kind.NO_MEDIUM
+                        ? forCartridge
+                        : Unit.isBecomingReady(e) ? Command.LOAD_UNLOAD.timeout : Duration.ZERO;
+                if (unit.clock.nanoTime() - start >= limit.toNanos()) {
+                    throw e;
+                }
+                unit.pause();
+            }
+        }
+    }
+
+    /** As {@link #awaitReady()} without waiting. */
+    public void checkReady() throws IOException {
+        runPastAttentions(Command.TEST_UNIT_READY.cdb());
+    }
+
+    /** Threads a cartridge that is in the drive, and goes to its beginning. Otherwise as {@link #awaitReady()}. */
+    public void load() throws IOException {
+        try {
+            runPastAttentions(Command.LOAD_UNLOAD.cdb().with(4, 1, 1));
+        } catch (TapeException e) {
+            if (!Unit.isBecomingReady(e)) {
+                throw e;
+            }
+        }
+        awaitReady();
+        rewind();
+    }
+
+    /** Writes what is buffered, rewinds and ejects. */
+    public void unload() throws IOException {
+        runPastAttentions(Command.LOAD_UNLOAD.cdb());
+        buffered = false;
+    }
+
+    public BlockLimits blockLimits() throws IOException {
+        Answer limits = unit.query(Command.READ_BLOCK_LIMITS.cdb(), 6);
+        int max = limits.u24(1) == 0 ? MAX_BLOCK_BYTES : limits.u24(1);
+        if (limits.u16(4) > max) {
+            throw limits.malformed("blocks of at least " + limits.u16(4) + " and at most " + max + " bytes");
+        }
+        return new BlockLimits(Math.max(1, limits.u16(4)), Math.min(max, unit.device.maxTransferBytes()));
+    }
+
+    /** Selects blocks of variable length and buffered writes, unless the drive has both. A reset may undo it. */
+    public void useVariableBlocks() throws IOException {
+        Answer mode = mode();
+        boolean described = mode.u8(3) >= 8;
+        if (described && mode.u24(9) == 0 && (mode.u8(2) & 0x70) != 0) {
+            return;
+        }
+        byte[] wanted = new byte[MODE_BYTES];
+        wanted[2] = 0x10; // buffered
+        wanted[3] = 8; // one block descriptor, whose block length is 0
+        wanted[4] = (byte) (described ? mode.u8(4) : 0); // the density stays
+        unit.run(
+                Command.MODE_SELECT.cdb().with(1, 1, 0x10).with(4, 1, MODE_BYTES),
+                Direction.TO_DEVICE,
+                MemorySegment.ofArray(wanted));
+    }
+
+    public boolean isWriteProtected() throws IOException {
+        return (mode().u8(2) & 0x80) != 0;
+    }
+
+    /** Writes one block, which is safe only after {@link #writeFilemark} or {@link #flush}. All behind it is gone. */
+    public Written write(MemorySegment block) throws IOException {
+        Done done = move(Command.WRITE.cdb().with(2, 3, lengthOf(block)), Direction.TO_DEVICE, block);
+        buffered = true;
+        Written written = written(Command.WRITE, done.sense());
+        // Adapters do not agree on the count of a command that ends with sense data.
+        if (written == Written.OK && done.transferredBytes() != block.byteSize()) {
+            throw lost(Kind.BAD_ANSWER, Command.WRITE, done.transferredBytes() + " of " + block.byteSize() + " bytes");
+        }
+        return written;
+    }
+
+    /** Writes a filemark. On return it is on the tape, with all before it. */
+    public Written writeFilemark() throws IOException {
+        return writeFilemarks(1, false);
+    }
+
+    /** Writes a filemark without stopping the tape. It is no safer than a block. */
+    public Written writeFilemarkImmediate() throws IOException {
+        return writeFilemarks(1, true);
+    }
+
+    /** On return, all that was written is on the tape. */
+    public Written flush() throws IOException {
+        return writeFilemarks(0, false);
+    }
+
+    /**
+     * Reads the next block.
+     *
+     * @return its length, or {@link #FILEMARK}, behind which the tape then stands
+     * @throws TapeException also for {@link Kind#END_OF_DATA} and {@link Kind#BLOCK_TOO_LONG}
+     */
+    public int read(MemorySegment buffer) throws IOException {
+        int asked = lengthOf(buffer);
+        Done done = move(Command.READ.cdb().with(2, 3, asked), Direction.FROM_DEVICE, buffer);
+        Sense sense = done.sense();
+        if (sense.filemark()) {
+            return FILEMARK;
+        }
+        long length = sense.wrongLength() ? asked - sense.residue() : asked;
+        if (length > asked) {
+            throw unit.failure(Kind.BLOCK_TOO_LONG, Command.READ, length + " bytes, expected at most " + asked);
+        }
+        if (sense.wrongLength() != (sense.residue() != 0) || length <= 0 || done.transferredBytes() < length) {
+            throw lost(
+                    Kind.BAD_ANSWER,
+                    Command.READ,
+                    done.transferredBytes() + " of " + asked + " bytes, residue " + sense.residue());
+        }
+        return (int) length;
+    }
+
+    public void rewind() throws IOException {
+        goTo(Command.REWIND.cdb());
+    }
+
+    /**
+     * Passes filemarks. Forwards the tape then stands behind the last of them, backwards before it.
+     *
+     * @throws TapeException also for {@link Kind#END_OF_DATA} and {@link Kind#BEGINNING_OF_MEDIUM}
+     */
+    public void spaceFilemarks(long count) throws IOException {
+        for (long left = count; left != 0; ) {
+            int step = Math.clamp(left, -MAX_SPACE_COUNT, MAX_SPACE_COUNT);
+            Cdb cdb = Command.SPACE.cdb().with(1, 1, SPACE_FILEMARKS).with(2, 3, step);
+            Sense sense = move(cdb, Direction.NONE, MemorySegment.NULL).sense();
+            if (step < 0 && (sense.code() == 0x0004 || sense.endOfMedium() && sense.residue() != 0)) {
+                throw unit.failure(Kind.BEGINNING_OF_MEDIUM, Command.SPACE, sense.toString());
+            }
+            if (sense.residue() != 0) {
+                throw lost(Kind.FAILED, Command.SPACE, sense.residue() + " filemarks not passed, " + sense);
+            }
+            left -= step;
+        }
+    }
+
+    /** Goes behind all that is recorded. */
+    public void spaceToEnd() throws IOException {
+        goTo(Command.SPACE.cdb().with(1, 1, SPACE_END_OF_DATA));
+    }
+
+    /** Empty if the drive cannot say. */
+    public Optional<Position> position() throws IOException {
+        Optional<Answer> longForm =
+                unit.queryIfSupported(Command.READ_POSITION.cdb().with(1, 1, 6), 32);
+        if (longForm.isPresent()) {
+            Answer answer = longForm.get();
+            requireFirstPartition(answer.number(4, 4));
+            return (answer.u8(0) & 0x04) != 0
+                    ? Optional.empty()
+                    : Optional.of(new Position(
+                            answer.number(8, 8), (answer.u8(0) & 0x08) != 0 ? UNKNOWN : answer.number(16, 8)));
+        }
+        Optional<Answer> shortForm = unit.queryIfSupported(Command.READ_POSITION.cdb(), 20);
+        // the position is unknown, or has overflowed
+        if (shortForm.isEmpty() || (shortForm.get().u8(0) & 0x06) != 0) {
+            return Optional.empty();
+        }
+        requireFirstPartition(shortForm.get().u8(1));
+        return Optional.of(new Position(shortForm.get().number(4, 4), UNKNOWN));
+    }
+
+    /**
+     * Goes to a {@link Position#block}.
+     *
+     * @return false if the drive cannot do that; the tape has not moved then
+     * @throws TapeException also for {@link Kind#END_OF_DATA}
+     */
+    public boolean locate(long block) throws IOException {
+        if (block < 0) {
+            throw new IllegalArgumentException("block " + block);
+        }
+        return goToIfSupported(Command.LOCATE_16.cdb().with(4, 8, block))
+                || block <= 0xffff_ffffL
+                        && goToIfSupported(Command.LOCATE_10.cdb().with(3, 4, block));
+    }
+
+    /** An estimate; empty if the drive gives none. */
+    public Optional<Capacity> capacity() throws IOException {
+        return LogPage.read(unit, LogPage.TAPE_CAPACITY).flatMap(mebibytes -> {
+            long remaining = mebibytes.getOrDefault(1, -1L);
+            long total = mebibytes.getOrDefault(3, 0L);
+            return remaining < 0 || total == 0 || remaining > total || total > 0xffff_ffffL
+                    ? Optional.empty()
+                    : Optional.of(new Capacity(remaining << 20, total << 20));
+        });
+    }
+
+    /** The flags that are set, which reading clears; empty if the drive has no TapeAlert. */
+    public Optional<List<TapeAlert>> alerts() throws IOException {
+        return TapeAlert.read(unit, Identity.Type.DRIVE);
+    }
+
+    /** How many commands succeeded only after the drive's own error recovery. */
+    public long recoveredErrors() {
+        return unit.recoveredErrors();
+    }
+
+    /** Neither writes a filemark nor moves the tape. */
+    @Override
+    public void close() throws IOException {
+        unit.device.close();
+    }
+
+    /** The header and the block descriptor, without a page. */
+    private Answer mode() throws IOException {
+        return unit.query(Command.MODE_SENSE.cdb().with(4, 1, MODE_BYTES), MODE_BYTES);
+    }
+
+    private Written writeFilemarks(int count, boolean immediate) throws IOException {
+        Cdb cdb = Command.WRITE_FILEMARKS.cdb().with(1, 1, immediate ? 1 : 0).with(2, 3, count);
+        Sense sense = move(cdb, Direction.NONE, MemorySegment.NULL).sense();
+        buffered = immediate;
+        return written(Command.WRITE_FILEMARKS, sense);
+    }
+
+    private Written written(Command command, Sense sense) throws TapeException {
+        if (sense.residue() != 0 || sense.filemark() || sense.wrongLength()) {
+            throw lost(sense.endOfMedium() ? Kind.END_OF_MEDIUM : Kind.FAILED, command, "not all written, " + sense);
+        }
+        return sense.endOfMedium() ? Written.EARLY_WARNING : Written.OK;
+    }
+
+    /** A command whose effect depends on where the tape stands. */
+    private Done move(Cdb cdb, Direction direction, MemorySegment data) throws IOException {
+        if (!positioned) {
+            throw unit.failure(Kind.POSITION_LOST, cdb.command(), "not sent");
+        }
+        try {
+            return unit.run(cdb, direction, data);
+        } catch (TapeException e) {
+            boolean writes = cdb.command() == Command.WRITE || cdb.command() == Command.WRITE_FILEMARKS;
+            if (writes) {
+                // Otherwise a filemark could confirm a file that lacks a block.
+                positioned = false;
+            }
+            throw e;
+        }
+    }
+
+    /** A command that ends at a known place wherever it begins. Drives write their buffer first. */
+    private void goTo(Cdb cdb) throws IOException {
+        unit.run(cdb);
+        positioned = true;
+        buffered = false;
+    }
+
+    private boolean goToIfSupported(Cdb cdb) throws IOException {
+        try {
+            goTo(cdb);
+            return true;
+        } catch (TapeException e) {
+            if (e.kind() != Kind.REFUSED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void runPastAttentions(Cdb cdb) throws IOException {
+        positioned = false;
+        for (int attentions = 0; ; attentions++) {
+            boolean writesAtRisk = buffered;
+            try {
+                unit.run(cdb);
+                return;
+            } catch (TapeException e) {
+                if (writesAtRisk && !buffered && Unit.isBecomingReady(e)) {
+                    throw unit.failure(Kind.POSITION_LOST, cdb.command(), "not ready after writes");
+                }
+                if (!Unit.isAttention(e) || writesAtRisk || attentions == Unit.MAX_ATTENTIONS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void requireFirstPartition(long partition) throws TapeException {
+        if (partition != 0) {
+            throw lost(Kind.WRONG_MEDIUM, Command.READ_POSITION, "the tape stands in partition " + partition);
+        }
+    }
+
+    private void failed(TapeException e) {
+        if (e.kind() != Kind.REFUSED && e.kind() != Kind.END_OF_DATA) {
+            positioned = false;
+            // The caller learns of it by this exception.
+            buffered = false;
+        }
+    }
+
+    private TapeException lost(Kind kind, Command command, String detail) {
+        TapeException e = unit.failure(kind, command, detail);
+        failed(e);
+        return e;
+    }
+
+    private int lengthOf(MemorySegment block) {
+        int max = Math.min(MAX_BLOCK_BYTES, unit.device.maxTransferBytes());
+        if (block.byteSize() < 1 || block.byteSize() > max) {
+            throw new IllegalArgumentException(
+                    name() + ": a block of " + block.byteSize() + " bytes; the adapter allows 1 to " + max);
+        }
+        return (int) block.byteSize();
+    }
+}

@@ -1,0 +1,211 @@
+package org.scoutfs.tape.cartridge;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.Host;
+import org.scoutfs.tape.cartridge.RefusedException.Reason;
+import org.scoutfs.tape.device.Drive;
+
+/**
+ * A labelled cartridge in a drive. Nothing else may move that tape while this is in use. A failure of the drive ends
+ * the call that met it; the next call finds its way anew.
+ */
+public final class Cartridge {
+    /** Receives verified bytes of a file, in order. Holes are left out. */
+    @FunctionalInterface
+    public interface Sink {
+        /** @param bytes valid during the call only */
+        void accept(long fileOffset, MemorySegment bytes) throws IOException;
+    }
+
+    private final Drive drive;
+    private final Label label;
+    private Head head;
+    private byte[] partBuffer = new byte[0];
+    private @Nullable Appender appender;
+
+    private Cartridge(Drive drive, Head head) {
+        this.drive = drive;
+        this.label = head.label();
+        this.head = head;
+    }
+
+    /**
+     * Reads the label of the cartridge in a drive. The caller compares barcode and labelling with its records.
+     *
+     * @throws RefusedException unless the label is that of this store
+     */
+    public static Cartridge open(Drive drive, String store) throws IOException {
+        return new Cartridge(drive, new LabelFile(drive).open(store));
+    }
+
+    /**
+     * Labels a blank cartridge, and reads the label back.
+     *
+     * @throws RefusedException if anything is on it but a torn label of the same store
+     */
+    public static Cartridge label(Drive drive, Label label) throws IOException {
+        LabelFile file = new LabelFile(drive);
+        file.requireBlank(label.store());
+        return new Cartridge(drive, file.write(label));
+    }
+
+    public Label label() {
+        return label;
+    }
+
+    /** Gives up all archives on the cartridge, for a new labelling. */
+    public Cartridge relabel(Label next) throws IOException {
+        if (next.labelling() == label.labelling()) {
+            throw new IllegalArgumentException("cartridge " + label.barcode() + " needs a new labelling: Label.create");
+        }
+        checkLabel();
+        head.forget();
+        return new Cartridge(drive, new LabelFile(drive).write(next));
+    }
+
+    /**
+     * Checks the label again, goes behind the last archive, and starts to append there. A torn archive is overwritten.
+     *
+     * @param last the last confirmed archive, or {@link Label#place}
+     * @param writer who writes, for the headers
+     * @param confirmed is given each archive once it is safe, in order, by the thread that adds or confirms
+     * @throws UnknownFilesException if more follows
+     * @throws RefusedException if the cartridge is protected, is another, or lacks that archive
+     */
+    public Appender append(Host host, Place last, String writer, Limits limits, Consumer<Archive> confirmed)
+            throws IOException {
+        if (writer.length() > Header.MAX_WRITER_CHARS) {
+            throw new IllegalArgumentException(
+                    "a writer's name has at most " + Header.MAX_WRITER_CHARS + " characters");
+        }
+        requireOwn(last);
+        checkLabel();
+        new LabelFile(drive).requireWritable();
+        goBehind(last);
+        int next = last.fileNumber() + 1;
+        TapeFile found = FileScan.one(head, next);
+        if (found != null && found.state() != TapeFile.State.TORN) {
+            throw new UnknownFilesException(label, found);
+        }
+        if (!head.isAtStartOf(next)) {
+            goBehind(last);
+        }
+        long position = head.fileStart();
+        head.forget();
+        BlockRing ring = new BlockRing(host.threads(), drive, label, limits.ringBlocks(), position);
+        appender = new Appender(host, ring, label, next, writer, limits, confirmed);
+        return appender;
+    }
+
+    /** Reads a whole member. */
+    public void read(Place place, Member member, Sink sink) throws IOException {
+        read(place, member, member.from(), member.to(), sink);
+    }
+
+    /**
+     * Reads the bytes of a file from {@code from} to before {@code to}, which lie in this member. It is fastest in the
+     * order of file numbers and offsets.
+     *
+     * @throws WrongSumException if a part is damaged; the sink has got those before it
+     */
+    public void read(Place place, Member member, long from, long to, Sink sink) throws IOException {
+        requireOwn(place);
+        if (member.isVoid() || from < member.from() || to > member.to() || from > to) {
+            throw new IllegalArgumentException("bytes " + from + " to " + to + " of "
+                    + member.file().path() + " are not in this member, which "
+                    + (member.isVoid() ? "is void" : "has " + member.from() + " to " + member.to()));
+        }
+        long offset = member.offset();
+        for (Member.Part part : member.parts()) {
+            long start = part.number() * member.partBytes();
+            int length = (int) Math.min(member.partBytes(), member.to() - start);
+            long first = Math.max(from, start);
+            long end = Math.min(to, start + length);
+            if (first < end) {
+                MemorySegment bytes = bytesAt(place, offset, length);
+                if (!Sha256.of(bytes).equals(part.sha256())) {
+                    head.forget();
+                    throw new WrongSumException(label, place, member, part);
+                }
+                sink.accept(first, bytes.asSlice(first - start, end - first));
+            }
+            offset += length;
+        }
+    }
+
+    /** Reads the whole cartridge, and reports each tape file behind the label. */
+    public void scan(Consumer<TapeFile> found) throws IOException {
+        scan(label.place(), found);
+    }
+
+    /** As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. */
+    public void scan(Place after, Consumer<TapeFile> found) throws IOException {
+        requireOwn(after);
+        checkLabel();
+        goBehind(after);
+        FileScan.toEnd(head, after.fileNumber() + 1, found);
+    }
+
+    private MemorySegment bytesAt(Place place, long offset, int length) throws IOException {
+        if (partBuffer.length < length) {
+            partBuffer = new byte[length];
+        }
+        MemorySegment bytes = MemorySegment.ofArray(partBuffer).asSlice(0, length);
+        for (long done = 0; done < length; ) {
+            long inBlock = (offset + done) % label.blockBytes();
+            long count = Math.min(length - done, label.blockBytes() - inBlock);
+            MemorySegment.copy(head.blockOf(place, (offset + done) / label.blockBytes()), inBlock, bytes, done, count);
+            done += count;
+        }
+        return bytes;
+    }
+
+    private void goBehind(Place last) throws IOException {
+        long start = Place.UNKNOWN;
+        if (last.fileNumber() > 0) {
+            head.find(last);
+            start = head.fileStart();
+        }
+        if (!head.spaceTo(last.fileNumber() + 1)) {
+            throw head.missing(last, "lacks its filemark");
+        }
+        long blocks = head.fileStart() - start - 1;
+        if (start != Place.UNKNOWN && blocks != last.blocks()) {
+            throw head.missing(last, "has " + blocks + " blocks instead of " + last.blocks());
+        }
+    }
+
+    private void checkLabel() throws IOException {
+        requireNoAppender();
+        head.forget();
+        Head fresh = new LabelFile(drive).open(label.store());
+        if (!fresh.label().equals(label)) {
+            throw new RefusedException(
+                    Reason.OTHER_LABELLING,
+                    drive.name() + " has cartridge " + fresh.label().barcode() + " with labelling "
+                            + Line.ofId(fresh.label().labelling()) + ", expected " + label.barcode() + " with "
+                            + Line.ofId(label.labelling()) + "; load that one");
+        }
+        head = fresh;
+    }
+
+    private void requireOwn(Place place) throws RefusedException {
+        requireNoAppender();
+        if (place.labelling() != label.labelling()) {
+            throw new RefusedException(
+                    Reason.OTHER_LABELLING,
+                    "cartridge " + label.barcode() + " has labelling " + Line.ofId(label.labelling())
+                            + ", but the archive was written on " + Line.ofId(place.labelling())
+                            + "; it is another cartridge, or was labelled anew");
+        }
+    }
+
+    private void requireNoAppender() {
+        if (appender != null && !appender.isClosed()) {
+            throw new IllegalStateException("cartridge " + label.barcode() + " is being written; close its appender");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.scoutfs.tape.cartridge;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.tape.cartridge.TapeFile.State;
+import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.device.TapeException;
+
+/** Reads one tape file to its end, past damage as far as the drive allows, and judges it. */
+final class FileScan {
+    /** A drive may try for many minutes at each bad block. After so many, the rest of the file is passed over. */
+    private static final int MAX_ERRORS = 16;
+
+    private final Head head;
+    private final int number;
+    private final long labelling;
+    private final long start;
+    private final IndexFinder finder;
+    private @Nullable Header header;
+    private boolean foreign;
+    private long blocks;
+    private int errors;
+    private String problem = "";
+
+    private FileScan(Head head, int number) {
+        this.head = head;
+        this.number = number;
+        this.labelling = head.label().labelling();
+        this.start = head.fileStart();
+        this.finder = new IndexFinder(labelling, number);
+    }
+
+    /** All tape files from the one at whose start the tape stands. */
+    static void toEnd(Head head, int first, Consumer<TapeFile> found) throws IOException {
+        boolean more = true;
+        for (int number = first; more; number++) {
+            FileScan scan = new FileScan(head, number);
+            more = scan.readToNextFile();
+            if (more || scan.blocks > 0) {
+                found.accept(scan.judge(more));
+            }
+        }
+    }
+
+    /** The tape file at whose start the tape stands; null at the end of data. */
+    static @Nullable TapeFile one(Head head, int number) throws IOException {
+        FileScan scan = new FileScan(head, number);
+        boolean finished = scan.readToNextFile();
+        return finished || scan.blocks > 0 ? scan.judge(finished) : null;
+    }
+
+    /** False if the data ends first. */
+    private boolean readToNextFile() throws IOException {
+        while (true) {
+            int length;
+            try {
+                length = head.read();
+            } catch (TapeException e) {
+                note(e);
+                long file = errors < MAX_ERRORS && head.locate(number, start, blocks) ? head.fileByDrive() : -1;
+                if (file == number) {
+                    continue;
+                }
+                if (file == number + 1) {
+                    // What could not be read was the filemark.
+                    blocks--;
+                    head.enter(number + 1);
+                    return true;
+                }
+                head.forget();
+                head.locate(number, start, 0);
+                return head.spaceTo(number + 1);
+            }
+            if (length <= 0) {
+                return length == Drive.FILEMARK;
+            }
+            if (blocks++ == 0) {
+                header = Header.parse(head.buffered(), labelling, number);
+                foreign = header == null;
+            }
+            finder.add(head.buffered());
+        }
+    }
+
+    private void note(TapeException e) throws TapeException {
+        if (!Head.isDamage(e)) {
+            throw e;
+        }
+        foreign |= e.kind() == TapeException.Kind.BLOCK_TOO_LONG;
+        if (errors++ == 0) {
+            problem = "block " + blocks + ": " + e.getMessage();
+        }
+        blocks++;
+    }
+
+    private TapeFile judge(boolean finished) {
+        Archive archive = archive();
+        if (archive == null && (foreign || blocks + errors == 0)) {
+            return new TapeFile(number, State.FOREIGN, null, "it is no archive of this cartridge");
+        }
+        // With its index and a bad block, an archive may have lost nothing but its filemark.
+        if (!finished && (archive == null || errors == 0)) {
+            return new TapeFile(number, State.TORN, null, "the data ends after " + blocks + " blocks");
+        }
+        if (errors > 0) {
+            return new TapeFile(number, State.DAMAGED, archive, problem);
+        }
+        if (archive == null) {
+            return new TapeFile(number, State.DAMAGED, null, "it has no sound index");
+        }
+        return finder.isIntact()
+                ? new TapeFile(number, State.SOUND, archive, "")
+                : new TapeFile(number, State.DAMAGED, archive, "its bytes are not those that were written");
+    }
+
+    private @Nullable Archive archive() {
+        Index index = finder.index();
+        if (index == null || (header != null && header.id() != index.header().id())) {
+            return null;
+        }
+        Header own = index.header();
+        return new Archive(
+                new Place(labelling, number, own.id(), start, blocks), own.writer(), own.written(), index.members());
+    }
+}

@@ -1,0 +1,52 @@
+package org.scoutfs.tape.cartridge;
+
+import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
+
+/** The plain sum of a file and those of its parts, from the parts in order. One thread at a time. */
+final class FileSums {
+    private final @Nullable Sha256 plain;
+    private @Nullable Sha256 part;
+    private long bytes;
+
+    FileSums(boolean withPlainSum) {
+        plain = withPlainSum ? new Sha256() : null;
+    }
+
+    void beginPart(long offset) {
+        passHoleTo(offset);
+        // The first part is hashed once for both sums.
+        part = offset == 0 && plain != null ? null : new Sha256();
+    }
+
+    void add(MemorySegment data) {
+        if (plain != null) {
+            plain.add(data);
+        }
+        if (part != null) {
+            part.add(data);
+        }
+        bytes += data.byteSize();
+    }
+
+    String endPart() {
+        Sha256 sum = part != null ? part : plain;
+        if (sum == null) {
+            throw new IllegalStateException("no part is begun");
+        }
+        return sum.soFar();
+    }
+
+    @Nullable
+    String endFile(long sizeBytes) {
+        passHoleTo(sizeBytes);
+        return plain == null ? null : plain.soFar();
+    }
+
+    private void passHoleTo(long offset) {
+        if (plain != null) {
+            plain.addZeros(offset - bytes);
+        }
+        bytes = offset;
+    }
+}

@@ -1,0 +1,114 @@
+package org.scoutfs.tape.cartridge;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.WallTime;
+
+/**
+ * Tape file 0: one block, a tar archive with one text.
+ *
+ * @param store the id of the store that owns the cartridge
+ * @param labelling random, and new each time that the cartridge is labelled
+ * @param blockBytes of every block on the cartridge
+ */
+public record Label(String store, String barcode, long labelling, int blockBytes, WallTime labelled) {
+    public static final int DEFAULT_BLOCK_BYTES = 256 << 10;
+    public static final int MIN_BLOCK_BYTES = 4 << 10;
+    public static final int MAX_BLOCK_BYTES = 1 << 20;
+
+    static final int VERSION = 1;
+
+    private static final String NAME = "scoutfs/LABEL";
+    private static final String WORD = "scoutfs-cartridge";
+    private static final Pattern PRINTABLE = Pattern.compile("[!-~][ -~]{0,63}");
+    private static final String INSTRUCTIONS = """
+
+        This cartridge belongs to a ScoutFS archive. Each tape file behind this label
+        is a pax archive. You need mt, GNU tar and sha256sum. Work as root, in an
+        empty directory of mode 700, with TAPE set to a device such as /dev/nst0.
+
+        Go to the first archive:
+          export LC_ALL=C; mt setblk 0; mt rewind; mt fsf 1
+        Extract it, and repeat this for each further one:
+          tar -x -i -b RECORDS --warning=no-timestamp -f "$TAPE"
+        After an error, "mt asf N" goes to tape file N. The last one may be torn.
+        Extract cartridges in the order of writing: later versions replace earlier ones.
+
+        Join large files, whose pieces may be on several cartridges:
+          find pieces -type f -name '*.last' -exec sh -c 'd=${1%/*}; f=${d#pieces/*/}; mkdir -p "${f%/*}" && cat "$d"/* >"$f" && chown --reference="$1" "$f" && chmod --reference="$1" "$f" && touch -r "$1" "$f"' sh {} ';'
+        Check all:
+          find scoutfs -name SHA256SUMS -exec sha256sum --quiet -c {} +
+        Trust only what passes. A sum of zeros marks a file that changed or failed
+        while it was written. The sums of replaced versions fail too.
+
+        files/    users' files, under their paths
+        inodes/   those whose paths tar cannot create; the index has the path
+        pieces/   INODE.VERSION/NAME/NUMBER for each piece of a large file
+        catalog/  names and attributes of the whole volume, for ScoutFS to restore
+        scoutfs/  header, index and sums of each archive
+        """;
+
+    public Label {
+        if (!PRINTABLE.matcher(store).matches() || !PRINTABLE.matcher(barcode).matches()) {
+            throw new IllegalArgumentException("store and barcode must be 1 to 64 printable ASCII characters, not \""
+                    + Line.ofText(store) + "\" and \"" + Line.ofText(barcode) + "\"");
+        }
+        if (blockBytes < MIN_BLOCK_BYTES || blockBytes > MAX_BLOCK_BYTES || blockBytes % Tar.RECORD != 0) {
+            throw new IllegalArgumentException(
+                    "blocks of " + blockBytes + " bytes; use a multiple of 512 from 4 KiB to 1 MiB");
+        }
+    }
+
+    /** The label for a new labelling. */
+    public static Label create(Host host, String store, String barcode, int blockBytes) {
+        return new Label(
+                store,
+                barcode,
+                host.random().nextNonZeroLong(),
+                blockBytes,
+                host.clock().wallTime());
+    }
+
+    /** What stands for the last confirmed archive while there is none. */
+    public Place place() {
+        return new Place(labelling, 0, labelling, Place.UNKNOWN, 1);
+    }
+
+    byte[] block() {
+        String text = WORD + " version=" + VERSION + " store=" + Line.ofText(store) + " barcode=" + Line.ofText(barcode)
+                + " labelling=" + Line.ofId(labelling) + " block_bytes=" + blockBytes + " labelled="
+                + Line.ofTime(labelled) + "\n"
+                + INSTRUCTIONS.replace("RECORDS", Integer.toString(blockBytes / Tar.RECORD));
+        byte[] member = Tar.textMember(NAME, text, labelled);
+        assert member.length + Tar.END_BYTES <= MIN_BLOCK_BYTES : "a label of " + member.length + " bytes";
+        return Arrays.copyOf(member, blockBytes);
+    }
+
+    /** Null if the block is no label. */
+    static @Nullable Label parse(MemorySegment block) throws RefusedException {
+        String text = Tar.firstText(block, NAME);
+        Line line = new Line(text == null ? "" : text.lines().findFirst().orElse(""));
+        if (!line.is(WORD)) {
+            return null;
+        }
+        try {
+            if (line.number("version") != VERSION) {
+                throw new RefusedException(
+                        RefusedException.Reason.UNKNOWN_VERSION,
+                        "the cartridge has format version " + line.number("version") + ", and this release knows "
+                                + VERSION + "; use a later release");
+            }
+            return new Label(
+                    line.text("store"),
+                    line.text("barcode"),
+                    line.id("labelling"),
+                    line.smallNumber("block_bytes"),
+                    line.time("labelled"));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+}

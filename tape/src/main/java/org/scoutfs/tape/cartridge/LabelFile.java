@@ -1,0 +1,136 @@
+package org.scoutfs.tape.cartridge;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.scoutfs.tape.cartridge.RefusedException.Reason;
+import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.device.TapeException;
+import org.scoutfs.tape.device.TapeException.Kind;
+
+/** Reads and writes tape file 0, which decides whose cartridge it is. */
+final class LabelFile {
+    private final Drive drive;
+
+    LabelFile(Drive drive) {
+        this.drive = drive;
+    }
+
+    /** Leaves the tape at the start of tape file 1. */
+    Head open(String store) throws IOException {
+        drive.awaitReady();
+        drive.useVariableBlocks();
+        MemorySegment buffer = Arena.ofAuto().allocate(maxBlockBytes(), 4096);
+        drive.rewind();
+        Label label = readLabel(buffer);
+        if (!label.store().equals(store)) {
+            throw refused(
+                    Reason.OTHER_STORE,
+                    "is " + label.barcode() + " of store " + label.store() + ", not of " + Line.ofText(store)
+                            + "; take another");
+        }
+        long before = Head.positionOf(drive);
+        readFilemark(buffer.asSlice(0, label.blockBytes()));
+        return new Head(drive, label, before != Place.UNKNOWN && Head.positionOf(drive) == before + 1);
+    }
+
+    void requireBlank(String store) throws IOException {
+        Label found;
+        try {
+            found = open(store).label();
+        } catch (RefusedException e) {
+            if (e.reason() == Reason.BLANK || e.reason() == Reason.TORN_LABEL) {
+                return;
+            }
+            throw e;
+        }
+        throw refused(Reason.ALREADY_LABELLED, "is labelled already, as " + found.barcode() + "; take a blank one");
+    }
+
+    void requireWritable() throws IOException {
+        if (drive.isWriteProtected()) {
+            throw refused(Reason.WRITE_PROTECTED, "is write protected; move its tab, or take another");
+        }
+    }
+
+    Head write(Label label) throws IOException {
+        requireWritable();
+        if (label.blockBytes() > maxBlockBytes()) {
+            throw new IOException(drive.name() + " takes blocks of at most " + maxBlockBytes() + " bytes, not of "
+                    + label.blockBytes() + "; label with smaller ones");
+        }
+        drive.rewind();
+        drive.write(MemorySegment.ofArray(label.block()));
+        drive.writeFilemark();
+        Head head = open(label.store());
+        if (!head.label().equals(label)) {
+            throw refused(Reason.OTHER_LABELLING, "does not have the label that was just written; check the drive");
+        }
+        return head;
+    }
+
+    private Label readLabel(MemorySegment buffer) throws IOException {
+        int length;
+        try {
+            length = drive.read(buffer);
+        } catch (TapeException e) {
+            if (e.kind() == Kind.BLOCK_TOO_LONG) {
+                throw foreign("begins with a block of more than " + buffer.byteSize() + " bytes");
+            }
+            if (e.kind() != Kind.END_OF_DATA) {
+                throw e;
+            }
+            throw endsAtBeginning()
+                    ? refused(Reason.BLANK, "is blank; label it")
+                    : foreign("seems blank at its beginning, but has data further on");
+        }
+        Label label = Label.parse(buffer.asSlice(0, length));
+        if (label == null || label.blockBytes() != length) {
+            throw foreign("does not begin with a label of ScoutFS");
+        }
+        return label;
+    }
+
+    /** The second proof, after BLANK CHECK for the first read. No other error counts as either. */
+    private boolean endsAtBeginning() throws IOException {
+        drive.rewind();
+        long beginning = Head.positionOf(drive);
+        try {
+            drive.spaceToEnd();
+        } catch (TapeException e) {
+            // A tape that was never written has no mark for the end of data.
+            if (e.kind() != Kind.END_OF_DATA) {
+                throw e;
+            }
+        }
+        return Head.positionOf(drive) == beginning;
+    }
+
+    private void readFilemark(MemorySegment buffer) throws IOException {
+        try {
+            if (drive.read(buffer) == Drive.FILEMARK) {
+                return;
+            }
+        } catch (TapeException e) {
+            if (Head.isEnd(e)) {
+                throw refused(Reason.TORN_LABEL, "has a label that was not finished; label it again");
+            }
+            if (e.kind() != Kind.BLOCK_TOO_LONG) {
+                throw e;
+            }
+        }
+        throw foreign("has other data where the filemark of its label belongs");
+    }
+
+    private int maxBlockBytes() throws IOException {
+        return Math.min(Label.MAX_BLOCK_BYTES, drive.blockLimits().maxBytes());
+    }
+
+    private RefusedException foreign(String found) {
+        return refused(Reason.FOREIGN_DATA, found + "; take another, or erase it with mt if its data is not needed");
+    }
+
+    private RefusedException refused(Reason reason, String text) {
+        return new RefusedException(reason, "the cartridge in " + drive.name() + " " + text);
+    }
+}

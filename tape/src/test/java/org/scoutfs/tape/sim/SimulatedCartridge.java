@@ -1,0 +1,140 @@
+package org.scoutfs.tape.sim;
+
+import java.io.ByteArrayOutputStream;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A row of blocks and filemarks. Tests change it only while no command is in flight. */
+public final class SimulatedCartridge {
+    public static final long LTO9_BYTES = 18_000_000_000_000L;
+
+    private static final byte[] NOTHING = {};
+    private static final int HEAD_BYTES = 4096;
+
+    /**
+     * @param length 0 for a filemark
+     * @param kept the first bytes; zeros follow
+     */
+    record Recorded(int length, byte[] kept, int file, long endBytes, boolean readable) {
+        boolean isFilemark() {
+            return length == 0;
+        }
+    }
+
+    final List<Recorded> objects = new ArrayList<>();
+    final long earlyWarningBytes;
+    final long capacityBytes;
+    boolean endIsMarked = true;
+    boolean writeProtected;
+    boolean stuck;
+    int loads;
+
+    private final String barcode;
+    private boolean keepsContents = true;
+
+    public SimulatedCartridge(String barcode) {
+        this(barcode, LTO9_BYTES - (16L << 30), LTO9_BYTES);
+    }
+
+    public SimulatedCartridge(String barcode, long earlyWarningBytes, long capacityBytes) {
+        this.barcode = barcode;
+        this.earlyWarningBytes = earlyWarningBytes;
+        this.capacityBytes = capacityBytes;
+    }
+
+    public String barcode() {
+        return barcode;
+    }
+
+    /** For huge runs: of each tape file only the first 4 KiB are kept, which have label or header. */
+    public SimulatedCartridge withoutContents() {
+        keepsContents = false;
+        return this;
+    }
+
+    public void setWriteProtected(boolean on) {
+        writeProtected = on;
+    }
+
+    /** Neither a drive nor the robot gets it out of where it is. */
+    public void setStuck(boolean on) {
+        stuck = on;
+    }
+
+    /** A medium error for each read of this block or filemark. */
+    public void damage(long position) {
+        Recorded old = objects.get((int) position);
+        objects.set((int) position, new Recorded(old.length, old.kept, old.file, old.endBytes, false));
+    }
+
+    /** Changes a byte so that the drive does not notice. */
+    public void corrupt(long position, int offset) {
+        Recorded old = objects.get((int) position);
+        byte[] changed = Arrays.copyOf(old.kept, old.length);
+        changed[offset] ^= 1;
+        objects.set((int) position, new Recorded(old.length, changed, old.file, old.endBytes, old.readable));
+    }
+
+    public int loads() {
+        return loads;
+    }
+
+    /** Blocks and filemarks. */
+    public int size() {
+        return objects.size();
+    }
+
+    public int filemarks() {
+        return fileAt(size());
+    }
+
+    public long usedBytes() {
+        return bytesBefore(size());
+    }
+
+    /** What {@code dd} would read of a tape file. */
+    public byte[] tapeFile(int number) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (Recorded object : objects) {
+            if (object.file == number) {
+                bytes.writeBytes(Arrays.copyOf(object.kept, object.length));
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    long bytesBefore(int position) {
+        return position == 0 ? 0 : objects.get(position - 1).endBytes;
+    }
+
+    int fileAt(int position) {
+        if (position == 0) {
+            return 0;
+        }
+        Recorded before = objects.get(position - 1);
+        return before.file + (before.isFilemark() ? 1 : 0);
+    }
+
+    /** An empty block is a filemark. */
+    void append(MemorySegment block) {
+        boolean first = objects.isEmpty() || objects.getLast().isFilemark();
+        long keep = keepsContents ? block.byteSize() : first ? Math.min(HEAD_BYTES, block.byteSize()) : 0;
+        while (keep > 0 && block.get(ValueLayout.JAVA_BYTE, keep - 1) == 0) {
+            keep--;
+        }
+        byte[] kept = keep == 0 ? NOTHING : block.asSlice(0, keep).toArray(ValueLayout.JAVA_BYTE);
+        objects.add(new Recorded((int) block.byteSize(), kept, filemarks(), usedBytes() + block.byteSize(), true));
+        endIsMarked = true;
+    }
+
+    /** Returns what is cut off. */
+    List<Recorded> cutAt(int position) {
+        List<Recorded> tail = objects.subList(position, size());
+        List<Recorded> cut = List.copyOf(tail);
+        tail.clear();
+        return cut;
+    }
+}

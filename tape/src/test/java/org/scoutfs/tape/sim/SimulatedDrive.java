@@ -1,0 +1,412 @@
+package org.scoutfs.tape.sim;
+
+import static org.scoutfs.tape.sim.Replies.END_OF_MEDIUM;
+import static org.scoutfs.tape.sim.Replies.INVALID_FIELD;
+import static org.scoutfs.tape.sim.Replies.check;
+import static org.scoutfs.tape.sim.Replies.field;
+import static org.scoutfs.tape.sim.Replies.good;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.Host;
+import org.scoutfs.tape.scsi.ScsiDevice;
+import org.scoutfs.tape.sim.SimulatedCartridge.Recorded;
+
+/** A drive that follows SSC, with blocks of variable length in one partition. Safe for all threads. */
+public final class SimulatedDrive implements ScsiDevice {
+    public static final int REWIND = 0x01;
+    public static final int READ = 0x08;
+    public static final int WRITE = 0x0a;
+    public static final int WRITE_FILEMARKS = 0x10;
+    public static final int SPACE = 0x11;
+    public static final int LOCATE_10 = 0x2b;
+    public static final int READ_POSITION = 0x34;
+    public static final int LOCATE_16 = 0x92;
+
+    static final String PRODUCT = "SIMULATED LTO-9";
+
+    private static final int MAX_BLOCK_BYTES = 8 << 20;
+    private static final int NO_MEDIUM = 0x2_3a_00;
+    private static final int END_OF_DATA = 0x8_00_05;
+    private static final int END_NOT_FOUND = 0x3_14_03;
+
+    /** What can befall a command. */
+    public enum Fault {
+        /** The buffer is lost, the tape rewound, and the command gets a unit attention. */
+        RESET,
+        /** As a reset, but the command gets no answer, and a tape that was being written has no end of data. */
+        POWER_FAILURE,
+        /** The buffer is lost, the last block on the tape may be unreadable, and the error is deferred. */
+        WRITE_ERROR,
+        /** The command is executed, and its answer is lost. */
+        LOST_ANSWER,
+        /** The host's process is gone: nothing arrives until {@link #reconnect}. The buffer stays. */
+        KILL
+    }
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Host host;
+    private final Timing timing;
+    private final String serial;
+    private final long[] counts = new long[256];
+    private final Set<Integer> unsupported = new HashSet<>();
+
+    private @Nullable SimulatedCartridge cartridge;
+    private @Nullable Transport transport;
+    private long readyNanos;
+    private int attention = Replies.WAS_RESET;
+    private boolean connected = true;
+    private @Nullable Fault fault;
+    private long commandsBeforeFault;
+
+    public SimulatedDrive(Host host, Timing timing, String serial) {
+        this.host = host;
+        this.timing = timing;
+        this.serial = serial;
+    }
+
+    /** As an operator or the robot does it. The drive threads the cartridge by itself. */
+    public void insert(SimulatedCartridge inserted) {
+        locked(() -> {
+            if (cartridge != null) {
+                throw new IllegalStateException(name() + " has " + cartridge.barcode());
+            }
+            cartridge = inserted;
+            thread(inserted);
+        });
+    }
+
+    /** By force if it is threaded; what is buffered is written first. */
+    public void remove() {
+        locked(() -> {
+            if (transport != null) {
+                transport.unthread();
+            }
+            transport = null;
+            cartridge = null;
+        });
+    }
+
+    /** The fault befalls the command that follows so many others. Replaces one that is still to come. */
+    public void failAfter(long commands, @Nullable Fault next) {
+        locked(() -> {
+            commandsBeforeFault = commands;
+            fault = next;
+        });
+    }
+
+    public void reconnect() {
+        locked(() -> connected = true);
+    }
+
+    /** Makes it a drive without these commands. */
+    public void refuse(int... opcodes) {
+        for (int opcode : opcodes) {
+            locked(() -> unsupported.add(opcode));
+        }
+    }
+
+    /** How often this command came. */
+    public long count(int opcode) {
+        return counts[opcode];
+    }
+
+    @Override
+    public String name() {
+        return "drive " + serial;
+    }
+
+    @Override
+    public int maxTransferBytes() {
+        return MAX_BLOCK_BYTES;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) throws IOException {
+        lock.lock();
+        try {
+            if (!connected) {
+                throw new IOException("the process is killed");
+            }
+            counts[cdb[0] & 0xff]++;
+            Fault now = fault;
+            if (now == null || commandsBeforeFault-- > 0) {
+                return answer(cdb, data);
+            }
+            fault = null;
+            return suffer(now, cdb, data);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    String serial() {
+        return serial;
+    }
+
+    @Nullable
+    SimulatedCartridge cartridge() {
+        return cartridge;
+    }
+
+    boolean isThreaded() {
+        return transport != null;
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void thread(SimulatedCartridge threaded) {
+        transport = new Transport(threaded, host.clock(), timing);
+        readyNanos = host.clock().nanoTime() + Timing.nanos(timing.loadSeconds());
+        attention = Replies.MEDIUM_CHANGED;
+    }
+
+    private Result suffer(Fault now, byte[] cdb, MemorySegment data) throws IOException {
+        switch (now) {
+            case RESET -> {
+                reset(true);
+                return answer(cdb, data);
+            }
+            case WRITE_ERROR -> {
+                return failToWrite() ? Replies.deferred(0x3_0c_00) : answer(cdb, data);
+            }
+            case POWER_FAILURE -> {
+                reset(false);
+                readyNanos = host.clock().nanoTime() + Timing.nanos(timing.loadSeconds());
+            }
+            case LOST_ANSWER -> answer(cdb, data);
+            case KILL -> connected = false;
+        }
+        throw new IOException("no answer: " + now);
+    }
+
+    private void reset(boolean marksEnd) {
+        if (transport != null) {
+            if (transport.loseBuffer(host.random())) {
+                transport.cartridge.endIsMarked = marksEnd;
+            }
+            transport.position = 0;
+        }
+        attention = Replies.WAS_RESET;
+    }
+
+    private boolean failToWrite() {
+        if (transport == null || !transport.loseBuffer(host.random())) {
+            return false;
+        }
+        if (host.random().nextInt(2) == 0) {
+            transport.cartridge.append(MemorySegment.ofArray(new byte[1]));
+            transport.cartridge.damage(transport.position);
+        }
+        return true;
+    }
+
+    private Result answer(byte[] cdb, MemorySegment data) {
+        int opcode = cdb[0] & 0xff;
+        if (opcode == 0x12) {
+            return Replies.inquiry(cdb, data, 1, PRODUCT, serial);
+        }
+        boolean ready = transport != null && host.clock().nanoTime() - readyNanos >= 0;
+        if (attention == Replies.WAS_RESET || (attention != 0 && ready)) {
+            Result result = check(attention);
+            attention = 0;
+            return result;
+        }
+        if (unsupported.contains(opcode)) {
+            return check(Replies.UNKNOWN_COMMAND);
+        }
+        return switch (opcode) {
+            case 0x05 ->
+                Replies.data(ByteBuffer.allocate(6).putInt(MAX_BLOCK_BYTES).putShort((short) 1), data);
+            case 0x15 -> data.get(ValueLayout.JAVA_INT_UNALIGNED, 8) == 0 ? good(12) : check(0x5_26_00);
+            case 0x1a -> modeSense(data);
+            case 0x1b -> loadOrUnload((cdb[4] & 1) != 0);
+            case 0x4d -> logSense(cdb[2] & 0x3f, data);
+            default ->
+                transport != null && ready
+                        ? onTape(transport, cdb, data)
+                        : check(transport != null ? 0x2_04_01 : cartridge != null ? 0x2_04_02 : NO_MEDIUM);
+        };
+    }
+
+    private static Result onTape(Transport tape, byte[] cdb, MemorySegment data) {
+        return switch (cdb[0] & 0xff) {
+            case 0x00 -> good(0);
+            case REWIND -> locate(tape, 0);
+            case READ -> cdb[1] == 0 ? read(tape, data.asSlice(0, field(cdb, 2, 3))) : check(INVALID_FIELD);
+            case WRITE -> cdb[1] == 0 ? write(tape, data.asSlice(0, field(cdb, 2, 3))) : check(INVALID_FIELD);
+            case WRITE_FILEMARKS -> writeFilemarks(tape, field(cdb, 2, 3), (cdb[1] & 1) != 0);
+            case SPACE ->
+                switch (cdb[1]) {
+                    case 1 -> spaceFilemarks(tape, (int) field(cdb, 2, 3) << 8 >> 8);
+                    case 3 -> spaceToEnd(tape);
+                    default -> check(INVALID_FIELD);
+                };
+            case LOCATE_10 -> locate(tape, field(cdb, 3, 4));
+            case LOCATE_16 -> locate(tape, field(cdb, 4, 8));
+            case READ_POSITION -> readPosition(tape, cdb[1], data);
+            default -> check(Replies.UNKNOWN_COMMAND);
+        };
+    }
+
+    private Result modeSense(MemorySegment data) {
+        boolean protect = cartridge != null && cartridge.writeProtected;
+        return Replies.data(
+                ByteBuffer.allocate(12).put(new byte[] {11, 0, (byte) (protect ? 0x90 : 0x10), 8, 0x60}), data);
+    }
+
+    private Result logSense(int page, MemorySegment data) {
+        if (page == 0x2e) {
+            ByteBuffer flags = ByteBuffer.allocate(4 + 64 * 5).putInt(page << 24 | 64 * 5);
+            for (int flag = 1; flag <= 64; flag++) {
+                flags.putInt(flag << 16 | 1).put((byte) 0);
+            }
+            return Replies.data(flags, data);
+        }
+        if (page != 0x31) {
+            return check(INVALID_FIELD);
+        }
+        long total = cartridge == null ? 0 : cartridge.earlyWarningBytes;
+        long left = cartridge == null ? 0 : Math.max(0, total - cartridge.usedBytes());
+        ByteBuffer mebibytes = ByteBuffer.allocate(20).putInt(page << 24 | 16);
+        mebibytes.putInt(1 << 16 | 4).putInt((int) (left >> 20));
+        return Replies.data(mebibytes.putInt(3 << 16 | 4).putInt((int) (total >> 20)), data);
+    }
+
+    private Result loadOrUnload(boolean load) {
+        if (cartridge == null) {
+            return check(NO_MEDIUM);
+        }
+        if (load) {
+            if (transport == null) {
+                thread(cartridge);
+            }
+            Replies.pass(host.clock(), readyNanos - host.clock().nanoTime());
+            return locate(transport, 0);
+        }
+        if (cartridge.stuck) {
+            return check(0x3_53_00);
+        }
+        if (transport != null) {
+            transport.unthread();
+        }
+        transport = null;
+        return good(0);
+    }
+
+    private static Result read(Transport tape, MemorySegment into) {
+        int asked = (int) into.byteSize();
+        tape.flush();
+        if (tape.position == tape.cartridge.size()) {
+            return end(tape, asked);
+        }
+        Recorded object = tape.cartridge.objects.get(tape.position);
+        tape.readOn();
+        if (!object.readable()) {
+            return check(0x3_11_00, 0, asked, 0);
+        }
+        if (object.isFilemark()) {
+            return check(0x0_00_01, Replies.FILEMARK, asked, 0);
+        }
+        int length = Math.min(asked, object.length());
+        int kept = Math.min(length, object.kept().length);
+        MemorySegment.copy(MemorySegment.ofArray(object.kept()), 0, into, 0, kept);
+        into.asSlice(kept, length - kept).fill((byte) 0);
+        return object.length() == asked ? good(asked) : check(0, Replies.WRONG_LENGTH, asked - object.length(), length);
+    }
+
+    private static Result write(Transport tape, MemorySegment block) {
+        int length = (int) block.byteSize();
+        if (tape.cartridge.writeProtected) {
+            return check(0x7_27_00);
+        }
+        if (tape.bytes() + length > tape.cartridge.capacityBytes) {
+            return check(0xd_00_02, END_OF_MEDIUM, length, 0);
+        }
+        tape.write(block);
+        return written(tape, length);
+    }
+
+    private static Result writeFilemarks(Transport tape, long count, boolean immediate) {
+        if (tape.cartridge.writeProtected) {
+            return check(0x7_27_00);
+        }
+        for (long i = 0; i < count; i++) {
+            tape.write(MemorySegment.NULL);
+        }
+        if (!immediate) {
+            tape.flush();
+        }
+        return written(tape, 0);
+    }
+
+    private static Result written(Transport tape, int length) {
+        return tape.isPastEarlyWarning() ? check(0x0_00_02, END_OF_MEDIUM, 0, length) : good(length);
+    }
+
+    private static Result spaceFilemarks(Transport tape, int count) {
+        int at = tape.position;
+        int left = Math.abs(count);
+        while (left > 0 && at != (count > 0 ? tape.cartridge.size() : 0)) {
+            if (tape.cartridge.objects.get(count > 0 ? at++ : --at).isFilemark()) {
+                left--;
+            }
+        }
+        tape.seek(at);
+        return left == 0 ? good(0) : count > 0 ? end(tape, left) : check(0x0_00_04, END_OF_MEDIUM, left, 0);
+    }
+
+    private static Result spaceToEnd(Transport tape) {
+        tape.seek(tape.cartridge.size());
+        return tape.cartridge.endIsMarked ? good(0) : end(tape, 0);
+    }
+
+    private static Result locate(Transport tape, long to) {
+        tape.seek((int) Math.min(to, tape.cartridge.size()));
+        return tape.position == to ? good(0) : end(tape, 0);
+    }
+
+    /** Where nothing was ever recorded, there is nothing that could lack its end. */
+    private static Result end(Transport tape, int residue) {
+        boolean marked = tape.cartridge.endIsMarked || tape.cartridge.size() == 0;
+        return check(marked ? END_OF_DATA : END_NOT_FOUND, 0, residue, 0);
+    }
+
+    private static Result readPosition(Transport tape, int form, MemorySegment data) {
+        byte flags = (byte) ((tape.position == 0 ? 0x80 : 0) | (tape.isPastEarlyWarning() ? 0x40 : 0));
+        return switch (form) {
+            case 0 ->
+                Replies.data(
+                        ByteBuffer.allocate(20)
+                                .put(0, flags)
+                                .putInt(4, tape.position)
+                                .putInt(8, tape.position),
+                        data);
+            case 6 ->
+                Replies.data(
+                        ByteBuffer.allocate(32)
+                                .put(0, flags)
+                                .putLong(8, tape.position)
+                                .putLong(16, tape.cartridge.fileAt(tape.position)),
+                        data);
+            default -> check(INVALID_FIELD);
+        };
+    }
+}

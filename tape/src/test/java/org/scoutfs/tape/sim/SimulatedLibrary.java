@@ -1,0 +1,206 @@
+package org.scoutfs.tape.sim;
+
+import static org.scoutfs.tape.sim.Replies.check;
+import static org.scoutfs.tape.sim.Replies.field;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.Host;
+import org.scoutfs.tape.scsi.ScsiDevice;
+
+/** A changer that follows SMC, with one robot, its drives, slots and one mail slot. Commands run one at a time. */
+public final class SimulatedLibrary implements ScsiDevice {
+    public static final int ROBOT = 0;
+    public static final int MAIL_SLOT = 16;
+    public static final int FIRST_DRIVE = 256;
+    public static final int FIRST_SLOT = 4096;
+
+    private static final int TAG_BYTES = 36;
+    private static final int IDENTIFIER_BYTES = 36;
+
+    private record Range(int first, int count) {
+        boolean has(int address) {
+            return address >= first && address < first + count;
+        }
+    }
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Host host;
+    private final Timing timing;
+    private final List<SimulatedDrive> drives = new ArrayList<>();
+
+    /** By element type, from 1. */
+    private final List<Range> ranges;
+
+    private final Map<Integer, SimulatedCartridge> shelved = new HashMap<>();
+    private final Map<SimulatedCartridge, Integer> sources = new HashMap<>();
+    private int attention = Replies.WAS_RESET;
+
+    public SimulatedLibrary(Host host, Timing timing, int driveCount, int slots) {
+        this.host = host;
+        this.timing = timing;
+        for (int i = 0; i < driveCount; i++) {
+            drives.add(new SimulatedDrive(host, timing, "SIM%07d".formatted(i)));
+        }
+        ranges = List.of(
+                new Range(ROBOT, 1),
+                new Range(FIRST_SLOT, slots),
+                new Range(MAIL_SLOT, 1),
+                new Range(FIRST_DRIVE, driveCount));
+    }
+
+    public SimulatedDrive drive(int number) {
+        return drives.get(number);
+    }
+
+    /** An operator fills a slot or the mail slot, or empties it with null. */
+    public void put(int address, @Nullable SimulatedCartridge cartridge) {
+        lock.lock();
+        try {
+            shelved.compute(address, (_, _) -> cartridge);
+            attention = Replies.MEDIUM_CHANGED;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public String name() {
+        return "simulated changer";
+    }
+
+    @Override
+    public int maxTransferBytes() {
+        return 1 << 20;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) {
+        lock.lock();
+        try {
+            return answer(cdb, data);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Result answer(byte[] cdb, MemorySegment data) {
+        if (cdb[0] == 0x12) {
+            return Replies.inquiry(cdb, data, 8, "SIMULATED ROBOT", "SIMLIBRARY");
+        }
+        if (attention != 0) {
+            Result result = check(attention);
+            attention = 0;
+            return result;
+        }
+        return switch (cdb[0] & 0xff) {
+            case 0x00 -> Replies.good(0);
+            case 0x1a -> (cdb[2] & 0x3f) == 0x1d ? addresses(data) : check(Replies.INVALID_FIELD);
+            case 0xa5 -> move((int) field(cdb, 4, 2), (int) field(cdb, 6, 2));
+            case 0xb8 -> status(cdb, data);
+            default -> check(Replies.UNKNOWN_COMMAND);
+        };
+    }
+
+    private Result addresses(MemorySegment data) {
+        ByteBuffer mode = ByteBuffer.allocate(24).putInt(23 << 24).putShort((short) 0x1d12);
+        ranges.forEach(range -> mode.putShort((short) range.first).putShort((short) range.count));
+        return Replies.data(mode, data);
+    }
+
+    private Result move(int from, int to) {
+        if (!canHold(from) || !canHold(to)) {
+            return check(0x5_21_01);
+        }
+        SimulatedCartridge cartridge = at(from);
+        if (cartridge == null || at(to) != null) {
+            return check(cartridge == null ? 0x5_3b_0e : 0x5_3b_0d);
+        }
+        SimulatedDrive source = driveAt(from);
+        if (source != null && source.isThreaded()) {
+            return check(0x5_3b_90);
+        }
+        Replies.pass(host.clock(), Timing.nanos(timing.robotSeconds()));
+        if (cartridge.stuck) {
+            return check(0x4_15_01);
+        }
+        if (source != null) {
+            source.remove();
+        } else {
+            shelved.remove(from);
+            sources.put(cartridge, from);
+        }
+        SimulatedDrive target = driveAt(to);
+        if (target != null) {
+            target.insert(cartridge);
+        } else {
+            shelved.put(to, cartridge);
+        }
+        return Replies.good(0);
+    }
+
+    private Result status(byte[] cdb, MemorySegment data) {
+        int type = cdb[1] & 0xf;
+        if (type < 1 || type > ranges.size()) {
+            return check(Replies.INVALID_FIELD);
+        }
+        Range range = ranges.get(type - 1);
+        int first = Math.max(range.first, (int) field(cdb, 2, 2));
+        int count = Math.clamp(range.first + range.count - first, 0, (int) field(cdb, 4, 2));
+        boolean tags = (cdb[1] & 0x10) != 0;
+        boolean identifiers = (cdb[6] & 1) != 0 && type == 4;
+        int length = 16 + (tags ? TAG_BYTES : 0) + (identifiers ? IDENTIFIER_BYTES : 0);
+        ByteBuffer answer = ByteBuffer.allocate(16 + count * length);
+        answer.putShort((short) first).putShort((short) count).putInt(8 + count * length);
+        answer.put((byte) type)
+                .put((byte) (tags ? 0x80 : 0))
+                .putShort((short) length)
+                .putInt(count * length);
+        for (int i = 0; i < count; i++) {
+            describe(first + i, answer.slice(16 + i * length, length), tags, identifiers);
+        }
+        return Replies.data(answer, data);
+    }
+
+    private void describe(int address, ByteBuffer into, boolean tags, boolean identifiers) {
+        SimulatedCartridge cartridge = at(address);
+        SimulatedDrive drive = driveAt(address);
+        boolean reachable = address != ROBOT && (drive == null || !drive.isThreaded());
+        into.putShort(0, (short) address).put(2, (byte) ((cartridge != null ? 1 : 0) | (reachable ? 8 : 0)));
+        if (cartridge != null) {
+            Integer source = sources.get(cartridge);
+            into.put(9, (byte) (source != null ? 0x81 : 1)).putShort(10, source != null ? source.shortValue() : 0);
+            if (tags) {
+                into.put(12, Replies.padded(cartridge.barcode(), 32));
+            }
+        }
+        if (identifiers && drive != null) {
+            into.position(12 + (tags ? TAG_BYTES : 0)).put(new byte[] {2, 1, 0, 34});
+            into.put(Replies.padded("SCOUTFS", 8)).put(Replies.padded(SimulatedDrive.PRODUCT, 16));
+            into.put(Replies.padded(drive.serial(), 10));
+        }
+    }
+
+    private boolean canHold(int address) {
+        return address != ROBOT && ranges.stream().anyMatch(range -> range.has(address));
+    }
+
+    private @Nullable SimulatedDrive driveAt(int address) {
+        return ranges.getLast().has(address) ? drives.get(address - FIRST_DRIVE) : null;
+    }
+
+    private @Nullable SimulatedCartridge at(int address) {
+        SimulatedDrive drive = driveAt(address);
+        return drive != null ? drive.cartridge() : shelved.get(address);
+    }
+}

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.RefusedException.Reason;
 import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.device.TapeException;
 
 /**
  * A labelled cartridge in a drive. Nothing else may move that tape while this is in use. A failure of the drive ends
@@ -39,6 +40,16 @@ public final class Cartridge {
      */
     public static Cartridge open(Drive drive, String store) throws IOException {
         return new Cartridge(drive, new LabelFile(drive).open(store));
+    }
+
+    /**
+     * For a cartridge whose label cannot be read any more, by the label in the caller's records. Headers and sums are
+     * checked as ever. It cannot be written.
+     */
+    public static Cartridge assume(Drive drive, Label label) throws IOException {
+        drive.awaitReady();
+        drive.useVariableBlocks();
+        return new Cartridge(drive, new Head(drive, label, Head.positionOf(drive) != Place.UNKNOWN));
     }
 
     /**
@@ -144,7 +155,13 @@ public final class Cartridge {
     /** As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. */
     public void scan(Place after, Consumer<TapeFile> found) throws IOException {
         requireOwn(after);
-        checkLabel();
+        try {
+            checkLabel();
+        } catch (TapeException e) {
+            if (!Head.isDamage(e)) {
+                throw e;
+            }
+        }
         goBehind(after);
         FileScan.toEnd(head, after.fileNumber() + 1, found);
     }

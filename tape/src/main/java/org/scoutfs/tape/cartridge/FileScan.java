@@ -96,7 +96,7 @@ final class FileScan {
 
     private TapeFile judge(boolean finished) {
         Archive archive = archive();
-        if (archive == null && (foreign || blocks + errors == 0)) {
+        if (archive == null && (foreign || (blocks == 0 && errors == 0))) {
             return new TapeFile(number, State.FOREIGN, null, "it is no archive of this cartridge");
         }
         // With its index and a bad block, an archive may have lost nothing but its filemark.

@@ -26,7 +26,7 @@ final class Head {
     private final boolean countsBlocks;
     private boolean locates;
 
-    private int file;
+    private int file = LOST;
     private long block;
     private long fileStart;
 
@@ -36,18 +36,13 @@ final class Head {
     /** The archive whose header was found in this tape file. */
     private @Nullable Place checked;
 
-    /**
-     * The tape stands behind the label's filemark.
-     *
-     * @param countsBlocks whether the drive's positions were seen to advance
-     */
-    Head(Drive drive, Label label, boolean countsBlocks) throws IOException {
+    /** @param countsBlocks whether the drive's positions are of use */
+    Head(Drive drive, Label label, boolean countsBlocks) {
         this.drive = drive;
         this.label = label;
         this.buffer = Arena.ofAuto().allocate(label.blockBytes(), 4096);
         this.countsBlocks = countsBlocks;
         this.locates = countsBlocks;
-        enter(1);
     }
 
     static long positionOf(Drive drive) throws IOException {

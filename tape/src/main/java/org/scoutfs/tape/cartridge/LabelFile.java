@@ -31,7 +31,9 @@ final class LabelFile {
         }
         long before = Head.positionOf(drive);
         readFilemark(buffer.asSlice(0, label.blockBytes()));
-        return new Head(drive, label, before != Place.UNKNOWN && Head.positionOf(drive) == before + 1);
+        Head head = new Head(drive, label, before != Place.UNKNOWN && Head.positionOf(drive) == before + 1);
+        head.enter(1);
+        return head;
     }
 
     void requireBlank(String store) throws IOException {

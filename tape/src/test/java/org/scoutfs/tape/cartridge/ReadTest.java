@@ -156,6 +156,17 @@ class ReadTest {
     }
 
     @Test
+    void readsButDoesNotWriteACartridgeWhoseLabelIsDamaged() throws IOException {
+        List<MadeFile> files = bench.label().writeArchives(2);
+        bench.tape.damage(0);
+        assertThatThrownBy(() -> Cartridge.open(bench.drive, Bench.STORE)).isInstanceOf(TapeException.class);
+        bench.cartridge = Cartridge.assume(bench.drive, bench.cartridge.label());
+        bench.assertHas(files.reversed());
+        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThatThrownBy(() -> bench.append(Bench.TINY)).isInstanceOf(TapeException.class);
+    }
+
+    @Test
     void givesNoIndexThatWasChanged() throws IOException {
         bench.label().writeArchives(2);
         int at = new String(bench.tape.tapeFile(1), ISO_8859_1).lastIndexOf(" uid=1234");

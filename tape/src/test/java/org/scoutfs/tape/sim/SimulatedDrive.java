@@ -102,6 +102,10 @@ public final class SimulatedDrive implements ScsiDevice {
         });
     }
 
+    public boolean hasFaultToCome() {
+        return fault != null;
+    }
+
     public void reconnect() {
         locked(() -> connected = true);
     }
@@ -208,10 +212,10 @@ public final class SimulatedDrive implements ScsiDevice {
     }
 
     private boolean failToWrite() {
-        if (transport == null || !transport.loseBuffer(host.random())) {
+        if (transport == null || !transport.isWriting()) {
             return false;
         }
-        if (host.random().nextInt(2) == 0) {
+        if (transport.loseBuffer(host.random()) && host.random().nextInt(2) == 0) {
             transport.cartridge.append(MemorySegment.ofArray(new byte[1]));
             transport.cartridge.damage(transport.position);
         }

@@ -26,6 +26,7 @@ final class Transport {
 
     private long drainedNanos;
     private boolean streaming;
+    private long streamStartBytes;
     private long transferredBytes;
 
     Transport(SimulatedCartridge cartridge, HostClock clock, Timing timing) {
@@ -37,6 +38,10 @@ final class Transport {
 
     long bytes() {
         return cartridge.bytesBefore(position);
+    }
+
+    boolean isWriting() {
+        return streaming;
     }
 
     boolean isPastEarlyWarning() {
@@ -57,10 +62,13 @@ final class Transport {
         if (!streaming || now - drainedNanos > stretchNanos) {
             drainedNanos = now + Timing.nanos(timing.turnSeconds());
             streaming = true;
+            streamStartBytes = from;
         }
         drainedNanos = Math.max(now, drainedNanos) + timing.streamNanos(from, bytes(), cartridge.capacityBytes);
         buffer.add(drainedNanos);
-        Replies.pass(clock, drainedNanos - now - Timing.nanos(timing.bufferBytes() / timing.bytesPerSecond()));
+        if (bytes() - streamStartBytes > timing.bufferBytes()) {
+            Replies.pass(clock, drainedNanos - now - Timing.nanos(timing.bufferBytes() / timing.bytesPerSecond()));
+        }
         dropWritten();
     }
 

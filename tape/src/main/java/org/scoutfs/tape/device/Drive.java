@@ -203,7 +203,9 @@ public final class Drive implements Closeable {
         if (length > asked) {
             throw unit.failure(Kind.BLOCK_TOO_LONG, Command.READ, length + " bytes, expected at most " + asked);
         }
-        if (sense.wrongLength() != (sense.residue() != 0) || length <= 0 || done.transferredBytes() < length) {
+        // Without a length or a recovered error, the flag for the end says that nothing was read.
+        boolean ended = sense.endOfMedium() && sense.key() == Sense.Key.NO_SENSE && !sense.wrongLength();
+        if (ended || sense.wrongLength() != (sense.residue() != 0) || length <= 0 || done.transferredBytes() < length) {
             throw lost(
                     Kind.BAD_ANSWER,
                     Command.READ,

@@ -23,6 +23,11 @@ public record TapeAlert(int flag, String text) {
                         .toList());
     }
 
+    @Override
+    public String toString() {
+        return flag + " " + text;
+    }
+
     private static String ofDrive(int flag) {
         return switch (flag) {
             case 1 -> "read warning";

@@ -35,6 +35,7 @@ import org.scoutfs.app.status.MountsCommand;
 import org.scoutfs.app.status.QuorumCommand;
 import org.scoutfs.app.status.StatusCommand;
 import org.scoutfs.app.support.SupportCommand;
+import org.scoutfs.app.tape.TapeCommand;
 import org.scoutfs.app.top.TopCommand;
 
 /**
@@ -95,6 +96,7 @@ enum CommandTable {
     WALK_INODES(Group.SEARCH, "walk-inodes", InodeCommands.WalkInodes.class),
 
     ARCHIVE(Group.ARCHIVE, "archive", ArchiveCommand.class),
+    TAPE(Group.ARCHIVE, "tape", TapeCommand.class),
     DATA_WAITING(Group.ARCHIVE, "data-waiting", DataWaitCommands.Waits.class),
     DATA_WAIT_ERR(Group.ARCHIVE, "data-wait-err", DataWaitCommands.EndWaits.class),
     RELEASE(Group.ARCHIVE, "release", ContentsCommands.Release.class),

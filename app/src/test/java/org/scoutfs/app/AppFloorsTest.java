@@ -18,13 +18,18 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The structure of the modules common, archive and app: a package imports only from lower floors of {@link #FLOORS}.
+ * The structure of the modules common, archive, tape and app: a package imports only from lower floors of
+ * {@link #FLOORS}.
  */
 class AppFloorsTest {
     private static final String ROOT = "org.scoutfs.";
 
     /** From the lowest floor up. */
     private static final List<String> FLOORS = List.of(
+            "tape.scsi",
+            "tape.device",
+            "tape.cartridge",
+            "tape.selftest",
             "common",
             "common.log common.output common.progress archive.storage",
             "common.ioctl archive.storage.s3",
@@ -39,7 +44,7 @@ class AppFloorsTest {
             "archive.agent",
             "archive",
             "app.bulk app.facts app.requests app.quota",
-            "app.archive app.demo app.locks app.scrub app.status app.support app.top",
+            "app.archive app.demo app.locks app.scrub app.status app.support app.tape app.top",
             "app.fenced app.metrics",
             "app");
 
@@ -47,7 +52,7 @@ class AppFloorsTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(AppFloorsTest::isMain)
-            .importPackages("org.scoutfs.common", "org.scoutfs.archive", "org.scoutfs.app");
+            .importPackages("org.scoutfs.common", "org.scoutfs.archive", "org.scoutfs.tape", "org.scoutfs.app");
 
     @Test
     void packagesImportOnlyFromFloorsBelow() {
@@ -66,6 +71,20 @@ class AppFloorsTest {
                         type -> type.getPackageName().startsWith("org.scoutfs.archive")
                                 || type.getPackageName().startsWith("org.scoutfs.app")
                                         && !type.getPackageName().matches("org\\.scoutfs\\.app\\.(mount|control)")))
+                .check(CLASSES);
+    }
+
+    /** Help and completion load the classes of all commands. */
+    @Test
+    void onlyRunningATapeCommandLoadsTheModuleTape() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("org.scoutfs.tape..", "org.scoutfs.app.tape")
+                .or()
+                .areAnnotatedWith("picocli.CommandLine$Command")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.scoutfs.tape..")
                 .check(CLASSES);
     }
 

@@ -269,7 +269,7 @@ class GoldenCommandsIT {
                         // see
                         // StatusCommandTest; 'top' goes on, see TopIT; and 'archive restore' makes files, see
                         // RestoreIT, as does 'archive undelete', see UserHistoryIT. The other commands for users need
-                        // an agent, see UserCommandsIT; 'archive verify' needs copies.
+                        // an agent, see UserCommandsIT; 'archive verify' needs copies, and 'tape status' devices.
                         .filter(command -> !List.of(
                                         "archive explain",
                                         "archive log",
@@ -289,6 +289,7 @@ class GoldenCommandsIT {
                                         "repair",
                                         "scrub",
                                         "status",
+                                        "tape status",
                                         "top")
                                 .contains(command)))
                 .containsExactlyInAnyOrderElementsOf(listings.keySet());

@@ -1,0 +1,53 @@
+package org.scoutfs.app.tape;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.scoutfs.common.BuildVersion;
+import org.scoutfs.common.Signals;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.SystemHost;
+import org.scoutfs.tape.cartridge.RefusedException;
+import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.scsi.SgDevice;
+import org.scoutfs.tape.selftest.Selftest;
+import org.scoutfs.tape.selftest.Stop;
+
+/** Runs a selftest on a device of this host, and prints its report line by line. */
+final class SelftestReport {
+    private SelftestReport() {}
+
+    static void run(Path device, long sizeBytes, PrintWriter out, PrintWriter err) throws FsException, IOException {
+        BiConsumer<String, String> line = (name, text) -> out.println("%-17s %s".formatted(name + ":", text));
+        try (SystemHost host = new SystemHost();
+                Drive drive = new Drive(SgDevice.openDrive(device), host.clock())) {
+            Stop stop = new Stop();
+            for (String signal : List.of("TERM", "INT", "HUP")) {
+                Signals.on(signal, () -> {
+                    stop.request();
+                    err.println("selftest: stopping after the command in flight");
+                });
+            }
+            line.accept("scoutfs", BuildVersion.text());
+            line.accept("system", "Linux " + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
+            try {
+                new Selftest(host, drive, stop, line).run(sizeBytes);
+                line.accept("result", "passed");
+            } catch (InterruptedIOException e) {
+                line.accept("result", "stopped");
+                throw new FsException(Errno.EINTR, "stopped; the cartridge can be used for another selftest", e);
+            } catch (RefusedException e) {
+                line.accept("result", "refused: " + e.getMessage());
+                throw e;
+            } catch (IOException e) {
+                line.accept("result", "failed: " + e.getMessage());
+                throw e;
+            }
+            err.println("selftest: please send us this report, with the names of your adapter and library");
+        }
+    }
+}

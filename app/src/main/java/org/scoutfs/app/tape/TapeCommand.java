@@ -1,0 +1,20 @@
+package org.scoutfs.app.tape;
+
+import org.scoutfs.common.CommandWithHelp;
+import picocli.CommandLine.Command;
+
+/** {@code scoutfs tape}. */
+@Command(
+        name = "tape",
+        description = {"Show and test tape drives and libraries (experimental).%n", TapeCommand.EXPERIMENTAL},
+        footer = {"", "Examples:", "  scoutfs tape status", "  scoutfs tape selftest /dev/sg3"},
+        subcommands = {StatusCommand.class, SelftestCommand.class})
+public final class TapeCommand extends CommandWithHelp implements Runnable {
+    static final String EXPERIMENTAL =
+            "Tape is experimental: no real drive has run it, and archives cannot use tape yet.%n";
+
+    @Override
+    public void run() {
+        throw mistake("name what to do: status, selftest");
+    }
+}

@@ -26,7 +26,7 @@ final class LockModel {
     /** In a calm phase the leader knows of a request, or of its end, after this time. */
     private static final long MESSAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** Grants that were on their way when the lock became free, or whose requests reached the leader first. */
+    /** Grants whose requests have reached the leader before the release has. */
     private static final int MAX_OVERTAKEN = 2;
 
     /** How often each thing has happened. */
@@ -178,6 +178,8 @@ final class LockModel {
             if (calm
                     && older.kind == Kind.WAIT
                     && older.freeSinceNanos >= 0
+                    // As on Linux, a request that is free first is granted although an older one still waits.
+                    && older.freeSinceNanos <= call.freeSinceNanos
                     && older.startNanos + MESSAGE_NANOS < call.startNanos
                     && older.conflictsWith(call)
                     && !call.owner.excludes(older.file, older.lock)

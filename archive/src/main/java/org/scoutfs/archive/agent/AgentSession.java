@@ -87,25 +87,33 @@ final class AgentSession implements AutoCloseable {
         this.log = log;
         this.threads = new SessionThreads(host, log, signal);
         this.copiesStop = threads::isEnding;
-        this.copies = threads.workers("archive-copy", options.copies());
-        this.stores = stores;
-        Staging staging = new Staging(volume, new Sources(volume, stores, false), clock, log, threads::isEnding);
-        List<ArchiveStore> own = stores.stream()
-                .filter(store -> Ownership.isOwner(volume, store))
-                .sorted(Comparator.comparingLong(ArchiveStore::id))
-                .toList();
-        for (ArchiveStore store : own) {
-            if (options.stageOnly()) {
-                reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
-            } else {
-                add(store, staging, host);
+        boolean made = false;
+        try {
+            this.copies = threads.workers("archive-copy", options.copies());
+            this.stores = stores;
+            Staging staging = new Staging(volume, new Sources(volume, stores, false), clock, log, threads::isEnding);
+            List<ArchiveStore> own = stores.stream()
+                    .filter(store -> Ownership.isOwner(volume, store))
+                    .sorted(Comparator.comparingLong(ArchiveStore::id))
+                    .toList();
+            for (ArchiveStore store : own) {
+                if (options.stageOnly()) {
+                    reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
+                } else {
+                    add(store, staging, host);
+                }
+            }
+            this.recalls = new RecallWork(
+                    staging, own, () -> !works.isEmpty() && works.getFirst().isHeld(), options, threads);
+            Releaser releaser =
+                    new Releaser(volume, own, recalls::isStaging, clock, log, threads::isEnding, options.dryRun());
+            this.releases = new ReleaseWork(volume, own, releaser, options, clock, log, threads::isEnding);
+            made = true;
+        } finally {
+            if (!made) {
+                threads.endWorkers();
             }
         }
-        this.recalls = new RecallWork(
-                staging, own, () -> !works.isEmpty() && works.getFirst().isHeld(), options, threads);
-        Releaser releaser =
-                new Releaser(volume, own, recalls::isStaging, clock, log, threads::isEnding, options.dryRun());
-        this.releases = new ReleaseWork(volume, own, releaser, options, clock, log, threads::isEnding);
     }
 
     private void add(ArchiveStore store, Staging staging, Host host) {

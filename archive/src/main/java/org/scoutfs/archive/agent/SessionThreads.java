@@ -3,6 +3,8 @@ package org.scoutfs.archive.agent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ final class SessionThreads {
     private final AgentLog log;
     private final StopSignal signal;
     private final AtomicInteger running = new AtomicInteger();
+    private final List<Workers> allWorkers = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
     private volatile @Nullable IOException death;
 
@@ -65,7 +68,14 @@ final class SessionThreads {
     }
 
     Workers workers(String name, int count) {
-        return new Workers(name, count, (each, work) -> start(each, work::run));
+        Workers workers = new Workers(name, count, (each, work) -> start(each, work::run));
+        allWorkers.add(workers);
+        return workers;
+    }
+
+    /** Of a session that could not be made, and so is never closed. */
+    void endWorkers() {
+        allWorkers.forEach(Workers::close);
     }
 
     private void died(String name, Throwable cause) {

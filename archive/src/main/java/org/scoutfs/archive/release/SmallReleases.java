@@ -60,7 +60,9 @@ final class SmallReleases {
     List<RuledFile> release(List<RuledFile> due, List<ArchiveStore> stores, StillDue stillDue)
             throws FsException, IOException {
         List<RuledFile> released = new ArrayList<>();
-        List<RuledFile> small = due.stream().filter(SmallReleases::isSimple).toList();
+        List<RuledFile> small = due.stream()
+                .filter(file -> isSimple(file) && isPacked(file, stores))
+                .toList();
         for (int from = 0, to = 0; from < small.size() && !stop.getAsBoolean(); from = to) {
             for (long bytes = 0; to < small.size() && bytes < CHUNK_BYTES; to++) {
                 bytes += small.get(to).state().size();
@@ -102,6 +104,13 @@ final class SmallReleases {
         return state.size() <= BulkOrder.CONTENT_BYTES
                 && state.offline() == 0
                 && file.rule().stub().equals(Stub.NONE);
+    }
+
+    /** In all its stores: else its other copies would be read here, and again when it is checked alone. */
+    private static boolean isPacked(RuledFile file, List<ArchiveStore> stores) {
+        return stores.stream()
+                .filter(store -> file.rule().includes(store.id()))
+                .allMatch(store -> SmallObjects.isGrouped(record(file, store).place()));
     }
 
     private static ArchiveRecord record(RuledFile file, ArchiveStore store) {

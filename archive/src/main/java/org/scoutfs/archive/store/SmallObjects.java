@@ -38,10 +38,7 @@ public record SmallObjects(List<Place> places) {
     /** Groups those of some places that are in packs, in the order of the store. */
     public static List<SmallObjects> group(Collection<Place> places) {
         List<Place> packed = places.stream()
-                .filter(place -> place.in() != null
-                        && part(place).isInPack()
-                        && part(place).bytes() > TABLE_BYTES
-                        && part(place).bytes() <= PackWriter.FILE_BYTES + TABLE_BYTES)
+                .filter(SmallObjects::isGrouped)
                 .sorted(Comparator.comparing(Place::object)
                         .thenComparingLong(place -> part(place).offset()))
                 .toList();
@@ -54,6 +51,14 @@ public record SmallObjects(List<Place> places) {
             }
         }
         return groups;
+    }
+
+    /** Whether {@link #group} takes it. */
+    public static boolean isGrouped(Place place) {
+        return place.in() != null
+                && part(place).isInPack()
+                && part(place).bytes() > TABLE_BYTES
+                && part(place).bytes() <= PackWriter.FILE_BYTES + TABLE_BYTES;
     }
 
     private static boolean joins(Place first, Place last, Place next) {

@@ -41,7 +41,7 @@ class ArchiveMistakesTest {
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
-                        39,
+                        37,
                         "a volume that went back to snapshots is not noticed",
                         "record/History.begin",
                         "whyBroken",
@@ -54,13 +54,13 @@ class ArchiveMistakesTest {
                         "never had|guesses",
                         "sim/GuessedRecords"),
                 leftOut(
-                        1,
+                        10,
                         "a file that changes before its record is set gets nothing",
                         "copy/FileArchiver.record",
                         "setRecord",
                         "busy files are saved"),
                 leftOut(
-                        1,
+                        11,
                         "a file that is saved by rename gets nothing",
                         "agent/CatalogWork.update",
                         "saveBusyNames",
@@ -78,7 +78,7 @@ class ArchiveMistakesTest {
                         "verifyCatalog",
                         "damaged copies and states"),
                 leftOut(
-                        37,
+                        38,
                         "release does not read the copy back",
                         "release/SingleReleases.check",
                         "requireSound",
@@ -96,14 +96,14 @@ class ArchiveMistakesTest {
                         "addAll",
                         "the dry run has announced"),
                 replaced(
-                        9,
+                        5,
                         "prune keeps what removed files in segments name",
                         "catalog/StateInodes.readAll",
                         "existing",
                         "after prune",
                         "catalog/WithRemovedInodes"),
                 leftOut(
-                        9,
+                        5,
                         "prune keeps a pack that it has written anew",
                         "prune/Repacker.finish",
                         "add",
@@ -115,7 +115,7 @@ class ArchiveMistakesTest {
                         "copy/RuleFilter.excluded",
                         "change",
                         "all files are in|its users ask for|lacks"),
-                leftOut(3, "stage requests are not served", "stage/StageQueue.turn", "run", "its users ask for"));
+                leftOut(14, "stage requests are not served", "stage/StageQueue.turn", "run", "its users ask for"));
     }
 
     private static Arguments leftOut(long seed, String name, String where, String call, String finding) {

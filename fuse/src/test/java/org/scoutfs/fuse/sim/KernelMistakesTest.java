@@ -24,25 +24,25 @@ class KernelMistakesTest {
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 isTrue(
-                        14,
+                        42,
                         "mixed",
                         "a name is given after the group was taken back",
                         "cache/KernelGroup.giveNames",
                         "mayGiveNames"),
                 isTrue(
-                        21,
+                        11,
                         "mixed",
                         "attributes are given after the group was taken back",
                         "cache/KernelGroup.giveLookup",
                         "mayKeep"),
-                leftOut(7, "mixed", "windows are not waited for", REVOKE, "awaitWindows"),
+                leftOut(56, "mixed", "windows are not waited for", REVOKE, "awaitWindows"),
                 leftOut(6, "mixed", "names are not waited for", REVOKE, "awaitExpiry"),
                 leftOut(14, "mixed", "attributes are not dropped", REVOKE, "dropAttributes"),
                 leftOut(1, "mixed", "pages are not dropped", REVOKE, "drop"),
-                leftOut(1, "mixed", "listings are not dropped", REVOKE, "dropListings"),
+                leftOut(6, "mixed", "listings are not dropped", REVOKE, "dropListings"),
                 leftOut(5, "mixed", "pages are not dropped a second time", "cache/KernelCache.revoked", "drop"),
-                leftOut(24, "mixed", "a change beside the kernel drops nothing", "cache/KernelCache.outdate", "drop"),
-                leftOut(3, "mixed", "pages of READs in hand are not left out", "cache/PageDropper.inFlight", "add"),
+                leftOut(30, "mixed", "a change beside the kernel drops nothing", "cache/KernelCache.outdate", "drop"),
+                leftOut(1, "mixed", "pages of READs in hand are not left out", "cache/PageDropper.inFlight", "add"),
                 leftOut(
                         3,
                         "mixed",
@@ -50,12 +50,12 @@ class KernelMistakesTest {
                         "file/WritableFiles.opened",
                         "setStorable"),
                 leftOut(
-                        7,
+                        20,
                         "mixed",
                         "an open for writing keeps the lock for reading",
                         "operation/OpenOperations.opened",
                         "readPages"),
-                leftOut(58, "6.1", "the lock goes before late stores have come", REVOKE, "awaitWrittenBack"));
+                leftOut(28, "6.1", "the lock goes before late stores have come", REVOKE, "awaitWrittenBack"));
     }
 
     private static Arguments leftOut(long seed, String kernel, String name, String where, String call) {

@@ -49,6 +49,7 @@ final class FileLockTable {
 
     private final Map<Long, List<LockRequest>> requestsOf = new HashMap<>();
     private long lastTicket;
+    private long leaderLimit = Long.MAX_VALUE;
     private final AtomicLong handovers = new AtomicLong();
 
     /** @param locked runs the step of a timer under the mutex */
@@ -331,7 +332,17 @@ final class FileLockTable {
             return;
         }
         idle.add(file);
-        while (idle.size() > limit.getAsLong() / IDLE_SHARES) {
+        trimIdle();
+    }
+
+    /** The leader's max_file_locks, which unused files count towards. */
+    void setLeaderLimit(long newLimit) {
+        leaderLimit = Math.max(0, newLimit);
+        trimIdle();
+    }
+
+    private void trimIdle() {
+        while (idle.size() > Math.min(limit.getAsLong(), leaderLimit) / IDLE_SHARES) {
             LockedFile oldest = idle.removeFirst();
             files.remove(oldest.ino);
             leader.send(new FileLockNotice(Kind.LEAVE, oldest.ino, 0));

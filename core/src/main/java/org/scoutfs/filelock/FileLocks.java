@@ -245,6 +245,7 @@ public final class FileLocks implements FileLockHandler {
             for (FileLockNotice notice : leader.isCurrent(batch) ? batch.notices() : List.<FileLockNotice>of()) {
                 if (notice.kind() == Kind.CENSUS) {
                     leader.census(notice.number());
+                    table.setLeaderLimit(notice.ino());
                 } else {
                     table.receive(notice);
                 }

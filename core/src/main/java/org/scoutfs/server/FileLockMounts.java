@@ -20,8 +20,9 @@ final class FileLockMounts {
 
         boolean local;
 
-        /** The last that it was sent; -1: none. */
-        long census = -1;
+        /** The last that it was sent. */
+        @Nullable
+        FileLockNotice census;
     }
 
     private final long term;
@@ -61,7 +62,7 @@ final class FileLockMounts {
         }
         member.queue = new NoticeQueue(batch.session(), term, senders.apply(rid));
         member.local = batch.notices().getFirst().number() != 0;
-        member.census = -1;
+        member.census = null;
         unreported.add(rid);
         return true;
     }
@@ -93,15 +94,16 @@ final class FileLockMounts {
         unreported.remove(rid);
     }
 
-    /** Reports to each mount what the others are, if that has changed. */
-    void takeCensus() {
+    /** Reports to each mount what the others are and the leader's limit, if that has changed. */
+    void takeCensus(long limit) {
         long local = members.values().stream().filter(member -> member.local).count();
         members.forEach((rid, member) -> {
-            long census = (members.size() > 1 ? FileLockNotice.OTHER_MOUNTS : 0)
+            long others = (members.size() > 1 ? FileLockNotice.OTHER_MOUNTS : 0)
                     | (local > (member.local ? 1 : 0) ? FileLockNotice.OTHER_LOCAL : 0);
-            if (census != member.census) {
+            FileLockNotice census = new FileLockNotice(FileLockNotice.Kind.CENSUS, limit, others);
+            if (!census.equals(member.census)) {
                 member.census = census;
-                send(rid, new FileLockNotice(FileLockNotice.Kind.CENSUS, 0, census));
+                send(rid, census);
             }
         });
     }

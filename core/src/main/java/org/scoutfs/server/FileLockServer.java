@@ -156,6 +156,10 @@ final class FileLockServer {
         // One entry for the request, and one for a new user.
         if (entries + (known != null && known.users.contains(rid) ? 1 : 2) > limit.getAsLong()) {
             refused.increment();
+            if (!isPaused()) {
+                // The limit may have been lowered: the mounts then give unused files back.
+                mounts.takeCensus(limit.getAsLong());
+            }
             mounts.send(rid, new FileLockNotice(Kind.FULL, notice.ino(), notice.number()));
             return;
         }
@@ -246,7 +250,7 @@ final class FileLockServer {
 
     private void judgeAll() {
         if (!isPaused()) {
-            mounts.takeCensus();
+            mounts.takeCensus(limit.getAsLong());
             List.copyOf(wanted).forEach(this::judge);
         }
     }

@@ -315,6 +315,33 @@ class FileLocksTest {
         assertThat(lockFiles(a, 3001, ROOT)).isGreaterThan(790);
     }
 
+    @Test
+    void unusedFilesDoNotFillALeaderWithALowerLimit() throws Exception {
+        mount("");
+        assertThat(refusalsOfShortLocks(1)).isZero();
+
+        cluster.leader().get().options().set(MountOption.MAX_FILE_LOCKS, "1000");
+
+        assertThat(refusalsOfShortLocks(2001))
+                .as("until the mount knows the new limit")
+                .isLessThanOrEqualTo(1);
+    }
+
+    private int refusalsOfShortLocks(long first) throws Exception {
+        return cluster.call(() -> {
+            int refusals = 0;
+            for (long ino = first; ino < first + 1100; ino++) {
+                try {
+                    locks(a).lock(ino, flock(1, true), ROOT);
+                    locks(a).released(ino, ROOT.handle());
+                } catch (FsException e) {
+                    refusals++;
+                }
+            }
+            return refusals;
+        });
+    }
+
     private long lockFiles(Cluster.Node node, long first, Locker locker) throws Exception {
         return cluster.call(() -> {
             for (long ino = first; ; ino++) {

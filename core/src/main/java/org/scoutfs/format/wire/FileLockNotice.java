@@ -83,7 +83,10 @@ public record FileLockNotice(
         DEADLOCK,
         /** The leader has no room for the request. */
         FULL,
-        /** The number has {@link #OTHER_MOUNTS} and {@link #OTHER_LOCAL}. */
+        /**
+         * The number has {@link #OTHER_MOUNTS} and {@link #OTHER_LOCAL}; in place of the inode stands the leader's
+         * limit.
+         */
         CENSUS;
 
         private static final Kind[] BY_NUMBER = values();

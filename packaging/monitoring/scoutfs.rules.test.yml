@@ -128,7 +128,7 @@ tests:
           - exp_labels: {severity: warning, trouble: file_locks, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: file locks do not hold across hosts"
-              description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it."
+              description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local."
       - alertname: ScoutfsQuorumLeft
         eval_time: 50s
       - alertname: ScoutfsQuorumLeft

@@ -172,7 +172,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: file locks do not hold across hosts"
-          description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it."
+          description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local."
 
       - alert: ScoutfsNoLeader
         expr: scoutfs_leader_connected == 0 or scoutfs_stall_seconds{kind="majority"}

@@ -172,7 +172,7 @@ public enum Alert {
     FILE_LOCKS_LOCAL(
             Severity.WARNING,
             "file locks do not hold across hosts",
-            "mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. file_locks=local accepts it",
+            "mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local",
             ""),
     DAEMON_RESTARTED(
             Severity.WARNING,

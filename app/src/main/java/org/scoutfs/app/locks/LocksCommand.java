@@ -80,7 +80,12 @@ public final class LocksCommand extends ListingCommand {
         for (MountFacts mount : mounts) {
             if (mount.isUp()) {
                 volumes.merge(mount.fsid(), mount, (first, next) -> canList(first) ? first : next);
-            } else {
+            }
+        }
+        for (MountFacts mount : mounts) {
+            // Its ident begins with that of its volume, whose list names it as long as it can have locks.
+            String volume = mount.ident().replaceFirst("\\.r\\..*", ".");
+            if (volumes.values().stream().noneMatch(listed -> listed.ident().startsWith(volume))) {
                 failures.add("the daemon of " + mount.ident() + " does not answer; see 'scoutfs status'");
             }
         }

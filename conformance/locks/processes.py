@@ -39,7 +39,9 @@ def until(condition: Callable[[], object], what: str) -> None:
 
 def outcome(result: int) -> str:
     number = ctypes.get_errno()
-    return "ok" if result == 0 else {errno.EDEADLK: "EDEADLK"}.get(number) or errno.errorcode.get(number, str(number))
+    if result == 0:
+        return "ok"
+    return "EDEADLK" if number == errno.EDEADLK else errno.errorcode.get(number, str(number))
 
 
 def lock(fd: int, kind: str, mode: int = EXCLUSIVE, wait: bool = False, start: int = 0, length: int = 0) -> str:

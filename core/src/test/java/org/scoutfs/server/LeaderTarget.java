@@ -56,6 +56,7 @@ public final class LeaderTarget implements FuzzTarget {
                 List.of(GREETING, write, request(Command.LOCK), response(Command.LOCK)),
                 List.of(GREETING, request(Command.OPEN_INO_MAP), response(Command.OPEN_INO_MAP)),
                 List.of(GREETING, request(Command.ACTIVITY), response(Command.ACTIVITY)),
+                List.of(GREETING, request(Command.FILE_LOCK_LIST), response(Command.FILE_LOCK_LIST)),
                 List.of(GREETING, request(Command.FILE_LOCKS), response(Command.FILE_LOCKS)),
                 List.of(GREETING, request(Command.FAREWELL)),
                 List.of(

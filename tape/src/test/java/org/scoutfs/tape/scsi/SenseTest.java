@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.tape.scsi.Sense.Key;
 
 class SenseTest {
     private static Optional<Sense> parse(String hex) {
@@ -14,7 +13,7 @@ class SenseTest {
 
     @Test
     void bothFormatsSayTheSame() {
-        Sense expected = new Sense(Key.MEDIUM_ERROR, 0x1101, true, true, false, true, -2);
+        Sense expected = new Sense(Sense.Key.MEDIUM_ERROR, 0x1101, true, true, false, true, -2);
         assertThat(parse("f100a3 fffffffe 0a 00000000 1101 00000000")).contains(expected);
         assertThat(parse("73031101 00000014 8002ffff 000a8000 fffffffffffffffe 040200a0"))
                 .contains(expected);
@@ -24,7 +23,7 @@ class SenseTest {
     @Test
     void ignoresWhatIsNotMarkedValid() {
         assertThat(parse("700040 00000007 00 00000000 1101"))
-                .contains(new Sense(Key.NO_SENSE, 0, false, false, true, false, 0));
+                .contains(new Sense(Sense.Key.NO_SENSE, 0, false, false, true, false, 0));
     }
 
     @Test

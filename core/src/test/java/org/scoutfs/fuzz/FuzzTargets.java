@@ -11,6 +11,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.scoutfs.client.ClientTarget;
 import org.scoutfs.client.ReportsTarget;
+import org.scoutfs.filelock.LockListTarget;
 import org.scoutfs.filelock.MountNoticesTarget;
 import org.scoutfs.host.secure.AdmissionTarget;
 import org.scoutfs.host.secure.EnvelopeTarget;
@@ -26,6 +27,7 @@ public enum FuzzTargets {
     DATAGRAMS(new DatagramsTarget(), Group.PARTS),
     FRAMES(new FramesTarget(), Group.PARTS),
     REPORTS(new ReportsTarget(), Group.PARTS),
+    LOCK_LIST(new LockListTarget(), Group.PARTS),
     LEADER_NOTICES(new LeaderNoticesTarget(), Group.PARTS),
     MOUNT_NOTICES(new MountNoticesTarget(), Group.PARTS),
     ENVELOPE(new EnvelopeTarget(), Group.PARTS),

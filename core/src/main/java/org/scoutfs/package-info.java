@@ -9,6 +9,7 @@
  *   9  item                item cache and forest
  *   8  trans               transactions of one mount
  *   7  lock                lock client
+ *      filelock            the locks that programs take on files
  *   6  client              connection to the current server
  *   5  server              the leader's services
  *      image repair        copies of metadata; mending volumes at rest

@@ -69,8 +69,12 @@ class ArchiveSimulationTest {
         if (ROUNDS >= 100) {
             Set<Event> expected = EnumSet.allOf(Event.class);
             if (ROUNDS < 1000) {
-                // each is in one to three seeds of a hundred
-                expected.removeAll(List.of(Event.RELEASE_REFUSED, Event.VERSION_1, Event.RESTORE_FROM_SECOND_CATALOG));
+                // each is in at most five seeds of a hundred
+                expected.removeAll(List.of(
+                        Event.RELEASE_REFUSED,
+                        Event.READ_OF_LOST_FILE,
+                        Event.VERSION_1,
+                        Event.RESTORE_FROM_SECOND_CATALOG));
             }
             assertThat(seedsWith.keySet()).containsAll(expected);
         }

@@ -142,7 +142,7 @@ class MistakesTest {
                         5,
                         "starve|do not end",
                         leftOut("a fenced mount keeps its locks", "server/Reclaim.reclaim", "accept")),
-                causes(1, "the leader keeps", leftOut("LEAVE is lost", table + "tidy", "send")));
+                causes(1, "the leader keeps", leftOut("LEAVE is lost", table + "trimIdle", "send")));
     }
 
     private static Arguments causes(int seed, String finding, Mistake... mistakes) {

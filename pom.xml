@@ -24,7 +24,7 @@
         <module>nio</module>
         <module>hadoop</module>
         <module>fuse</module>
-        <module>common</module>
+        <module>cli</module>
         <module>archive</module>
         <module>tape</module>
         <module>app</module>

@@ -22,6 +22,7 @@ module org.scoutfs.core {
     exports org.scoutfs.host;
     exports org.scoutfs.host.secure;
     exports org.scoutfs.image;
+    exports org.scoutfs.ioctl;
     exports org.scoutfs.item;
     exports org.scoutfs.ledger;
     exports org.scoutfs.libc;

@@ -30,6 +30,7 @@ class FloorsTest {
     static final Map<String, Integer> FLOORS = Map.ofEntries(
             Map.entry("mount", 12),
             Map.entry("bulk", 12),
+            Map.entry("ioctl", 12),
             Map.entry("vfs", 11),
             Map.entry("catalog", 11),
             Map.entry("fs", 10),

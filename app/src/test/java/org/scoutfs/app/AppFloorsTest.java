@@ -18,8 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The structure of the modules common, archive, tape and app: a package imports only from lower floors of
- * {@link #FLOORS}.
+ * The structure of the modules cli, archive, tape and app: a package imports only from lower floors of {@link #FLOORS}.
  */
 class AppFloorsTest {
     private static final String ROOT = "org.scoutfs.";
@@ -30,10 +29,11 @@ class AppFloorsTest {
             "tape.device",
             "tape.cartridge",
             "tape.selftest",
-            "common",
-            "common.log common.output common.progress archive.storage",
-            "common.ioctl archive.storage.s3",
-            "common.mounts archive.store app.man app.offline app.print",
+            "cli.value cli.system",
+            "cli.command",
+            "cli.log cli.output cli.progress archive.storage",
+            "cli.ioctl archive.storage.s3",
+            "cli.mounts archive.store app.man app.offline app.print",
             "app.control app.mounted archive.catalog",
             "app.mount archive.volume",
             "archive.record archive.ask archive.report",
@@ -52,7 +52,7 @@ class AppFloorsTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(AppFloorsTest::isMain)
-            .importPackages("org.scoutfs.common", "org.scoutfs.archive", "org.scoutfs.tape", "org.scoutfs.app");
+            .importPackages("org.scoutfs.cli", "org.scoutfs.archive", "org.scoutfs.tape", "org.scoutfs.app");
 
     @Test
     void packagesImportOnlyFromFloorsBelow() {
@@ -61,7 +61,7 @@ class AppFloorsTest {
 
     /** The process that must never fail knows neither the archive agent nor any command but its own. */
     @Test
-    void theDaemonNeedsOnlyTheCommonGround() {
+    void theDaemonKnowsNoOtherCommand() {
         noClasses()
                 .that()
                 .resideInAnyPackage("org.scoutfs.app.mount", "org.scoutfs.app.control")
@@ -71,6 +71,18 @@ class AppFloorsTest {
                         type -> type.getPackageName().startsWith("org.scoutfs.archive")
                                 || type.getPackageName().startsWith("org.scoutfs.app")
                                         && !type.getPackageName().matches("org\\.scoutfs\\.app\\.(mount|control)")))
+                .check(CLASSES);
+    }
+
+    /** Ioctls are sent without FUSE code. Only finding the mounts of this host needs some: the mount table. */
+    @Test
+    void clientsOfAMountDoNotUseTheModuleFuse() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("org.scoutfs.app..", "org.scoutfs.cli.mounts")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.scoutfs.fuse..")
                 .check(CLASSES);
     }
 

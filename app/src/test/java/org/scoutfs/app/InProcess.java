@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Logger;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.scoutfs.common.EmptyWords;
+import org.scoutfs.cli.command.EmptyWords;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 

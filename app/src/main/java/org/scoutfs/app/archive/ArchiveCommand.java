@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import org.scoutfs.app.requests.StateCommand;
 import org.scoutfs.app.requests.SumsCommand;
 import org.scoutfs.app.requests.UnpinCommand;
-import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.cli.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;

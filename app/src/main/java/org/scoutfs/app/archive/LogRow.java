@@ -6,8 +6,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.scoutfs.archive.catalog.PathHistory.Change;
 import org.scoutfs.archive.catalog.PathHistory.Moment;
-import org.scoutfs.common.output.FieldSink;
-import org.scoutfs.common.output.Row;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.Row;
 import org.scoutfs.libc.NameText;
 
 /** A line of {@code scoutfs archive log}. */

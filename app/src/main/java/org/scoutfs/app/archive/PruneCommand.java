@@ -10,7 +10,7 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;

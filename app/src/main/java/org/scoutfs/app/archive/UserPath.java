@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.history.HistoryQuestions;
-import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;

@@ -9,10 +9,10 @@ import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.ByteSizes;
-import org.scoutfs.common.output.ByteText;
-import org.scoutfs.common.output.FieldSink;
-import org.scoutfs.common.output.Row;
+import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.Row;
+import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
@@ -22,7 +22,7 @@ import org.scoutfs.format.Le;
  * threads.
  */
 final class BatchReport implements Row {
-    private static final int MOST_KNOWN = 1000;
+    private static final int MAX_KNOWN = 1000;
 
     private final String top;
     private final BulkOrder counted;
@@ -62,7 +62,7 @@ final class BatchReport implements Row {
         report.done(done);
         if (failed) {
             failedBatches++;
-            tell(entries, outcomes);
+            reportOutcome(entries, outcomes);
         }
     }
 
@@ -122,7 +122,7 @@ final class BatchReport implements Row {
     }
 
     /** Goes through it again, with the way to each entry. */
-    private void tell(MemorySegment entries, MemorySegment outcomes) throws FsException {
+    private void reportOutcome(MemorySegment entries, MemorySegment outcomes) throws FsException {
         Deque<String> way = new ArrayDeque<>();
         way.push(top.endsWith("/") ? top : top + "/");
         for (long at = 0, i = 0; at < entries.byteSize(); at += BulkEntry.bytesAt(entries, at), i += Outcome.BYTES) {
@@ -135,15 +135,15 @@ final class BatchReport implements Row {
                 way.pop();
             }
             if (isFailure(entry.kind(), outcome) && known.add(path)) {
-                tell(path, outcome);
-                if (known.size() > MOST_KNOWN) {
+                reportOutcome(path, outcome);
+                if (known.size() > MAX_KNOWN) {
                     known.removeFirst();
                 }
             }
         }
     }
 
-    private void tell(String path, int outcome) {
+    private void reportOutcome(String path, int outcome) {
         Errno errno = outcome == Outcome.DIFFERENT ? Errno.EIO : Errno.of(-outcome);
         if (errno == Errno.ENOSPC || errno == Errno.EROFS) {
             report.hopeless(path, errno);

@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.CommandWithHelp;
-import org.scoutfs.common.Failures;
-import org.scoutfs.common.Signals;
-import org.scoutfs.common.output.Output;
-import org.scoutfs.common.output.Row;
-import org.scoutfs.common.progress.Progress;
-import org.scoutfs.common.progress.ProgressOption;
-import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.output.Row;
+import org.scoutfs.cli.progress.Progress;
+import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.progress.WaitLine;
+import org.scoutfs.cli.system.Signals;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -45,7 +45,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
     private static final int TERMINATED = 143;
 
     /** How long batches that are under way may take after a signal. */
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 10;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
@@ -102,7 +102,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
             Runtime.getRuntime().halt(code);
         }
         signalled = code;
-        CompletableFuture.delayedExecutor(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .execute(() -> Runtime.getRuntime().halt(code));
     }
 
@@ -165,7 +165,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
     }
 
     /** A line on standard error. */
-    final synchronized void tell(String line) {
+    final synchronized void notice(String line) {
         WaitLine.println(spec.commandLine().getErr(), "scoutfs " + spec.name() + ": " + line);
     }
 

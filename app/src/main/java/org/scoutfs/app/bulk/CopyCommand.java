@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
-import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.cli.progress.WaitLine;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
@@ -64,7 +64,7 @@ public final class CopyCommand extends BulkCommand {
         List<String> sources = paths.subList(0, paths.size() - 1);
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();
-                SlowReads reads = new SlowReads(this::tell)) {
+                SlowReads reads = new SlowReads(this::notice)) {
             Calls.Found into = calls.stat(Calls.HERE, ByteText.encode(end + "/"));
             if (offline != OfflineFiles.Rule.SKIP) {
                 survey(new OfflineSurvey(calls, into, this), sources);
@@ -80,7 +80,7 @@ public final class CopyCommand extends BulkCommand {
             }
             BatchReport made = target.finish();
             if (!left.text().isEmpty()) {
-                tell(left.text());
+                notice(left.text());
             }
             row(made);
         }
@@ -97,7 +97,7 @@ public final class CopyCommand extends BulkCommand {
         if (offline == OfflineFiles.Rule.FAIL) {
             survey.refuse();
         }
-        survey.waits().forEach(this::tell);
+        survey.waits().forEach(this::notice);
     }
 
     private static void copy(String path, CopyTask task, LocalSource local) throws IOException, FsException {
@@ -122,13 +122,13 @@ public final class CopyCommand extends BulkCommand {
      * @param order WRITE or VERIFY
      * @param into closed at the end
      * @param report is given paths in one of both
-     * @param tell is given a line when a file lets one wait, by another thread
+     * @param notice is given a line when a file lets one wait, by another thread
      */
-    public static void run(BulkOrder order, Path from, BatchRunner into, Report report, Consumer<String> tell)
+    public static void run(BulkOrder order, Path from, BatchRunner into, Report report, Consumer<String> notice)
             throws FsException, IOException {
         try (Target target = new Target(into, "", EnumSet.of(order), report);
                 Calls calls = new Calls();
-                SlowReads reads = new SlowReads(tell)) {
+                SlowReads reads = new SlowReads(notice)) {
             OfflineFiles left = new OfflineFiles(OfflineFiles.Rule.WAIT, target::compare, target::kept, report);
             Calls.Found nowhere = new Calls.Found(FileStat.NONE, -1);
             CopyTask task = new CopyTask(calls, target, nowhere, left, reads, report);

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.fs.Modes;
@@ -53,7 +53,7 @@ final class LocalSource implements AutoCloseable {
     /** Copies something into the directory that the target is in, where there may be something already. */
     void copy(byte[] path, byte[] as) {
         List<Seen> seen = new ArrayList<>();
-        look(new Place(Calls.HERE, null, path), as, 0, seen);
+        stat(new Place(Calls.HERE, null, path), as, 0, seen);
         merge(seen, true);
     }
 
@@ -69,7 +69,7 @@ final class LocalSource implements AutoCloseable {
     }
 
     /** @param type if that is all that has to be known, else 0 */
-    private void look(Place place, byte[] as, int type, List<Seen> seen) {
+    private void stat(Place place, byte[] as, int type, List<Seen> seen) {
         if (type == Modes.S_IFREG || type == Modes.S_IFDIR) {
             seen.add(new Seen(place, type, Item.bare(as, FileStat.NONE, 0)));
             return;
@@ -135,7 +135,7 @@ final class LocalSource implements AutoCloseable {
                     String name = ByteText.decode(each.name());
                     if (!name.equals(".") && !name.equals("..")) {
                         // in a new directory nothing is compared
-                        look(new Place(fd, dir, each.name()), each.name(), exists ? 0 : each.type(), seen);
+                        stat(new Place(fd, dir, each.name()), each.name(), exists ? 0 : each.type(), seen);
                     }
                 }
                 merge(seen, exists);

@@ -10,7 +10,7 @@ import org.scoutfs.app.mount.FuseAccess;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

@@ -3,10 +3,10 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.util.Locale;
 import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.common.output.ByteText;
-import org.scoutfs.common.output.FieldSink;
-import org.scoutfs.common.output.NamedValues;
-import org.scoutfs.common.output.Row;
+import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Row;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -39,7 +39,7 @@ public abstract class RestoringCommand extends BulkCommand {
         String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
         long keptBefore = kept;
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
-        ColdFiles cold = new ColdFiles(clock, this, this::tell);
+        ColdFiles cold = new ColdFiles(clock, this, this::notice);
         try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note, cold)) {
             tree.restore(name, ino);
         }
@@ -82,7 +82,7 @@ public abstract class RestoringCommand extends BulkCommand {
         if (kept == 0) {
             return 0;
         }
-        tell("kept " + Counted.of(kept, "name that differs", "names that differ") + "; " + adviceOnKept());
+        notice("kept " + Counted.of(kept, "name that differs", "names that differ") + "; " + adviceOnKept());
         return KEPT;
     }
 }

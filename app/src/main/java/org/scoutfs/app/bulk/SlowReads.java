@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.progress.NowAndThen;
+import org.scoutfs.cli.progress.NowAndThen;
 import org.scoutfs.error.FsException;
 
 /**
@@ -14,7 +14,7 @@ import org.scoutfs.error.FsException;
  * One thread reads, and another one, which is started here, looks at it each second.
  */
 final class SlowReads implements AutoCloseable {
-    private final Consumer<String> tell;
+    private final Consumer<String> notice;
     private final ScheduledExecutorService watcher = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("scoutfs-slow-reads").factory());
     private volatile @Nullable Read now;
@@ -22,10 +22,10 @@ final class SlowReads implements AutoCloseable {
     /** One read that is under way. */
     private record Read(String path, long sinceNanos, NowAndThen reminders) {}
 
-    /** @param tell is given a line, by another thread */
-    SlowReads(Consumer<String> tell) {
-        this.tell = tell;
-        var _ = watcher.scheduleWithFixedDelay(() -> look(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
+    /** @param notice is given a line, by another thread */
+    SlowReads(Consumer<String> notice) {
+        this.notice = notice;
+        var _ = watcher.scheduleWithFixedDelay(() -> poll(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
     }
 
     /** Reads from an open file, into native memory. */
@@ -62,10 +62,10 @@ final class SlowReads implements AutoCloseable {
         now = new Read(path, nanos, new NowAndThen());
     }
 
-    void look(long nanos) {
+    void poll(long nanos) {
         Read read = now;
         if (read != null && read.reminders.isTime(nanos - read.sinceNanos)) {
-            tell.accept("waits for the contents of '" + read.path + "', "
+            notice.accept("waits for the contents of '" + read.path + "', "
                     + TimeUnit.NANOSECONDS.toSeconds(nanos - read.sinceNanos)
                     + " s so far. If they are in an archive, its agent must run on that mount: 'scoutfs"
                     + " archive status'");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
 
@@ -33,7 +33,7 @@ record TarHeader(String path, char type, String link, FileStat stat, List<Xattr>
     static final char HARD_LINK = '1';
     static final char SPARSE = 'S';
 
-    private static final int MOST_EXTRA_BYTES = 16 << 20;
+    private static final int MAX_EXTRA_BYTES = 16 << 20;
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,18}(\\.[0-9]{0,18})?");
     private static final String XATTR = "SCHILY.xattr.";
 
@@ -84,7 +84,7 @@ record TarHeader(String path, char type, String link, FileStat stat, List<Xattr>
 
     private static String contents(InputStream in, byte[] block) throws IOException {
         long size = number(block, 124, 12);
-        if (size < 0 || size > MOST_EXTRA_BYTES) {
+        if (size < 0 || size > MAX_EXTRA_BYTES) {
             throw new IOException("the archive has an extended header of " + size + " bytes");
         }
         byte[] contents = in.readNBytes((int) size);

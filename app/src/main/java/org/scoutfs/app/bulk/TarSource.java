@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -30,7 +30,7 @@ final class TarSource {
     private static final int BUFFER_BYTES = 1 << 20;
 
     /** Directories that may come again: they get their times back then. */
-    private static final int MOST_KNOWN = 50_000;
+    private static final int MAX_KNOWN = 50_000;
 
     private final String path;
     private final InputStream in;
@@ -133,7 +133,7 @@ final class TarSource {
                     .withXattrs(header.xattrs());
             items.set(items.size() - 1, item);
             known.put(names, item);
-            if (known.size() > MOST_KNOWN) {
+            if (known.size() > MAX_KNOWN) {
                 known.pollFirstEntry();
             }
         }

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.scoutfs.common.mounts.DeadMounts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.DeadMounts;
+import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountTable;
@@ -71,7 +71,7 @@ final class RunDirectory implements AutoCloseable {
 
     /** What daemons have left that died without a word: dead mounts, and the directories below them. Never fails. */
     static void removeStale(Path run) {
-        DeadMounts.look(
+        DeadMounts.clean(
                 run, directory -> LOG.log(System.Logger.Level.INFO, "removing {0}: its daemon is dead", directory));
         try {
             MountTable table = MountTable.read();

@@ -3,7 +3,7 @@ package org.scoutfs.app.demo;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.BatchRunner;
-import org.scoutfs.common.mounts.VolumeUsage;
+import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.mount.Mount;

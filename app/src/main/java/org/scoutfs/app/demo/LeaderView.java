@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.libc.NameText;
 
@@ -33,7 +33,7 @@ final class LeaderView implements AutoCloseable {
         String shown = "";
         try {
             while (!ending) {
-                String now = look();
+                String now = describe();
                 if (demo.terminal || !now.equals(shown)) {
                     demo.show(String.format(Locale.ROOT, "  %6.2f s  %s", demo.seconds(startNanos), now));
                 }
@@ -46,7 +46,7 @@ final class LeaderView implements AutoCloseable {
         }
     }
 
-    private String look() throws InterruptedException {
+    private String describe() throws InterruptedException {
         List<MountFacts> found = MountFacts.all(MountFacts.RUN);
         DemoMount leads = null;
         String term = "   no leader";

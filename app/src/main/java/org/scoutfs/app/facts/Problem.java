@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Counted;
 

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.output.Amounts;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.error.Counted;
 
 /**
@@ -19,7 +19,7 @@ import org.scoutfs.error.Counted;
  */
 public record ScrubFacts(String fsid, boolean contents, ScrubRecord last, String failure) {
     /** Of each volume that is mounted here and was ever scrubbed, as a directory of this host remembers it. */
-    public static List<ScrubFacts> look(Path directory, Collection<MountFacts> mounts) {
+    public static List<ScrubFacts> read(Path directory, Collection<MountFacts> mounts) {
         TreeSet<String> volumes = new TreeSet<>();
         mounts.stream().filter(MountFacts::isUp).map(MountFacts::fsid).forEach(volumes::add);
         List<ScrubFacts> found = new ArrayList<>();

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.common.output.Amounts;
-import org.scoutfs.common.output.FieldSink;
-import org.scoutfs.common.output.Row;
+import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.Row;
 import org.scoutfs.error.Counted;
 
 /**

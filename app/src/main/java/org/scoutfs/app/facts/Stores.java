@@ -19,9 +19,9 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.common.Questions;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.Stall;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.cli.system.TimedCalls;
 import org.scoutfs.error.FsException;
 
 /**
@@ -38,10 +38,10 @@ public final class Stores {
     private static final long START_TIMEOUT_MS = 20_000;
 
     private final List<String> names;
-    private final long patienceMs;
+    private final long timeoutMs;
     private final long restNanos;
     private final Source source;
-    private final Questions<Optional<ArchiveProgress>> questions = new Questions<>();
+    private final TimedCalls<Optional<ArchiveProgress>> questions = new TimedCalls<>();
     private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
     private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
     private final Map<String, Answer<Map<Long, String>>> formerOwners = new ConcurrentHashMap<>();
@@ -75,22 +75,22 @@ public final class Stores {
 
     /**
      * @param names directories, or {@code s3://BUCKET/PREFIX}
-     * @param patienceMs how long stores and volumes have for their answers
+     * @param timeoutMs how long stores and volumes have for their answers
      * @param restMs between two polls of a bucket, and two looks at what a store lacks, which open some hundred files
      */
-    public Stores(List<String> names, long patienceMs, long restMs) {
-        this(names, patienceMs, restMs, new Source());
+    public Stores(List<String> names, long timeoutMs, long restMs) {
+        this(names, timeoutMs, restMs, new Source());
     }
 
-    Stores(List<String> names, long patienceMs, long restMs, Source source) {
+    Stores(List<String> names, long timeoutMs, long restMs, Source source) {
         this.names = names.stream().map(Storages::shown).distinct().toList();
-        this.patienceMs = patienceMs;
+        this.timeoutMs = timeoutMs;
         this.restNanos = TimeUnit.MILLISECONDS.toNanos(restMs);
         this.source = source;
     }
 
     /** @param mounts of this host */
-    public List<StoreFacts> look(List<MountFacts> mounts) throws InterruptedException {
+    public List<StoreFacts> read(List<MountFacts> mounts) throws InterruptedException {
         Map<Long, String> mountPoints = new HashMap<>();
         // A request to a volume whose device hangs would keep this process from ending; one to a volume that
         // a host holds up would only time out.
@@ -117,9 +117,9 @@ public final class Stores {
                 });
             }
         }
-        long deadline = Questions.deadline(started.getAndSet(true) ? patienceMs : patienceMs + source.startTimeoutMs());
-        Questions.Asked<Optional<ArchiveProgress>> inFlight = questions.begin(ofBuckets);
-        Map<String, Optional<ArchiveProgress>> answers = questions.ask(ofDirectories, patienceMs);
+        long deadline = TimedCalls.deadline(started.getAndSet(true) ? timeoutMs : timeoutMs + source.startTimeoutMs());
+        TimedCalls.Asked<Optional<ArchiveProgress>> inFlight = questions.begin(ofBuckets);
+        Map<String, Optional<ArchiveProgress>> answers = questions.ask(ofDirectories, timeoutMs);
         inFlight.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
         for (String path : names) {

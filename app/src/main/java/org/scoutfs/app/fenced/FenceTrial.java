@@ -18,11 +18,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.scoutfs.app.status.VolumeState;
-import org.scoutfs.common.Failures;
-import org.scoutfs.common.LocalAddresses;
-import org.scoutfs.common.ProcessText;
-import org.scoutfs.common.Questions;
-import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.system.LocalAddresses;
+import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.cli.system.TimedCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MountedClient;
@@ -161,7 +161,7 @@ final class FenceTrial {
                 }
             }
         }
-        Map<String, List<InetAddr>> answers = new Questions<List<InetAddr>>().ask(reads, READ_MS);
+        Map<String, List<InetAddr>> answers = new TimedCalls<List<InetAddr>>().ask(reads, READ_MS);
         Set<String> hosts = new TreeSet<>();
         for (String device : reads.keySet()) {
             List<InetAddr> found = answers.getOrDefault(device, List.of());

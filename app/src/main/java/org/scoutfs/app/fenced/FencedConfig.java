@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.PastedText;
-import org.scoutfs.common.ProcessText;
+import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.Questions;
+import org.scoutfs.cli.system.TimedCalls;
 
 /**
  * The requests of all mounts below some directories. A mount's daemon answers the reads, and one that is stopped must
@@ -58,13 +58,13 @@ final class RequestScan implements AutoCloseable {
         for (Path root : roots) {
             for (Path mount : list(root)) {
                 if (!reads.containsKey(mount)) {
-                    Read read = new Read(threads.submit(() -> requestsOf(mount)), Questions.deadline(ANSWER_MS));
+                    Read read = new Read(threads.submit(() -> requestsOf(mount)), TimedCalls.deadline(ANSWER_MS));
                     reads.put(mount, read);
                     started.add(read.requests());
                 }
             }
         }
-        long deadline = Questions.deadline(POLL_MS);
+        long deadline = TimedCalls.deadline(POLL_MS);
         for (Future<?> read : started) {
             await(read, deadline);
         }
@@ -108,7 +108,7 @@ final class RequestScan implements AutoCloseable {
     /** False if the mount does not answer. */
     private boolean ask(Callable<Boolean> question) throws InterruptedException {
         Future<Boolean> answer = threads.submit(question);
-        await(answer, Questions.deadline(ANSWER_MS));
+        await(answer, TimedCalls.deadline(ANSWER_MS));
         return answer.isDone() && answer.resultNow();
     }
 

@@ -14,14 +14,14 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.format.VolumeLayout;
 
 /** Looks at all mounts of this host. All threads. */
 final class Collector {
     /** Of mounts, then of archives. Prometheus gives up after ten seconds, or when it is to ask again. */
-    private static final long PATIENCE_MS = 2_000;
+    private static final long TIMEOUT_MS = 2_000;
 
     /** Where a number of a volume comes from: any of its mounts has it. */
     private record Source(String name, long unit) {}
@@ -43,13 +43,13 @@ final class Collector {
 
     /** @param run where mounts have their directories */
     Collector(Path run, List<String> stores) {
-        this.host = new MountReader(run, List.of(), PATIENCE_MS);
-        this.stores = new Stores(stores, PATIENCE_MS, 0);
+        this.host = new MountReader(run, List.of(), TIMEOUT_MS);
+        this.stores = new Stores(stores, TIMEOUT_MS, 0);
     }
 
     Samples collect() throws InterruptedException {
         Samples samples = new Samples();
-        List<MountFacts> mounts = host.look();
+        List<MountFacts> mounts = host.read();
         Set<String> volumes = new HashSet<>();
         for (MountFacts mount : mounts) {
             samples.add(Metric.MOUNT_UP, Labels.NONE.with("mount", mount.ident()), mount.isUp());
@@ -66,8 +66,8 @@ final class Collector {
                         samples.addKnown(metric, labels, mount.volume().get(source.name), source.unit));
             }
         }
-        stores.look(mounts).forEach(store -> add(store, samples));
-        for (ScrubFacts scrub : ScrubFacts.look(ScrubFiles.DIRECTORY, mounts)) {
+        stores.read(mounts).forEach(store -> add(store, samples));
+        for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts)) {
             Labels labels = Labels.NONE.with("fsid", scrub.fsid()).with("subject", scrub.subject());
             if (scrub.last().isKnown()) {
                 samples.add(Metric.SCRUB_BEGAN, labels, scrub.last().beganSeconds());

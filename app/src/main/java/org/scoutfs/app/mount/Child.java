@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.ProcessText;
+import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.Descriptors;
@@ -177,7 +177,7 @@ final class Child implements AutoCloseable {
 
     /** @return null if its output has ended, or nothing has come for so long */
     @Nullable
-    String readLine(int patienceMs) {
+    String readLine(int timeoutMs) {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try (Arena arena = Arena.ofConfined()) {
             // struct pollfd: fd@0 events@4
@@ -186,7 +186,7 @@ final class Child implements AutoCloseable {
             poll.set(JAVA_SHORT, 4, POLLIN);
             MemorySegment one = arena.allocate(JAVA_BYTE);
             while (true) {
-                long ready = POLL.call(poll.address(), 1, patienceMs);
+                long ready = POLL.call(poll.address(), 1, timeoutMs);
                 if (ready == -Errno.EINTR.number()) {
                     continue;
                 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.ProcessEnd;
-import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.system.ProcessEnd;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -19,7 +19,7 @@ import org.scoutfs.libc.NameText;
 /** Waits for the end of a mount's daemon, and says what that waits for if somebody has to do something about it. */
 final class DaemonEnd {
     private static final System.Logger LOG = System.getLogger(DaemonEnd.class.getName());
-    private static final long LOOK_SECONDS = 2;
+    private static final long POLL_SECONDS = 2;
 
     /** An end by force tries to write what it can for some seconds. */
     private static final long FORCED_SECONDS = 15;
@@ -27,8 +27,8 @@ final class DaemonEnd {
     private final @Nullable ProcessHandle daemon;
     private final String directory;
     private final @Nullable FuseConnection connection;
-    private final Consumer<String> tell;
-    private String told = "";
+    private final Consumer<String> notice;
+    private String reported = "";
 
     /**
      * @param daemon null if it is not known
@@ -38,22 +38,22 @@ final class DaemonEnd {
             @Nullable ProcessHandle daemon,
             String directory,
             @Nullable FuseConnection connection,
-            Consumer<String> tell) {
+            Consumer<String> notice) {
         this.daemon = daemon;
         this.directory = directory;
         this.connection = connection;
-        this.tell = tell;
+        this.notice = notice;
     }
 
     void await(long timeoutSeconds) throws FsException, InterruptedException {
         if (daemon == null) {
             return;
         }
-        for (long left = timeoutSeconds; !hasEnded(daemon, Math.min(left, LOOK_SECONDS)); left -= LOOK_SECONDS) {
-            if (left <= LOOK_SECONDS) {
+        for (long left = timeoutSeconds; !hasEnded(daemon, Math.min(left, POLL_SECONDS)); left -= POLL_SECONDS) {
+            if (left <= POLL_SECONDS) {
                 throw late(timeoutSeconds);
             }
-            look();
+            poll();
         }
         String lost = takeLost(daemon.pid());
         if (lost != null) {
@@ -68,7 +68,7 @@ final class DaemonEnd {
     }
 
     /** Tells whoever unmounts this daemon's mount what it could not write: to them the process is just gone. */
-    static void tellLost(String reason) {
+    static void reportLost(String reason) {
         try {
             Files.writeString(lost(ProcessHandle.current().pid()), reason);
         } catch (IOException e) {
@@ -93,7 +93,7 @@ final class DaemonEnd {
             return;
         }
         daemon.destroyForcibly();
-        tell.accept("the daemon of '" + directory + "'" + pid() + " did not end by itself and was killed");
+        notice.accept("the daemon of '" + directory + "'" + pid() + " did not end by itself and was killed");
         if (!hasEnded(daemon, FORCED_SECONDS)) {
             throw new FsException(
                     Errno.ETIMEDOUT,
@@ -112,11 +112,11 @@ final class DaemonEnd {
     }
 
     /** Tells what is new about the wait. */
-    void look() throws InterruptedException {
+    void poll() throws InterruptedException {
         String reason = reason();
-        if (!reason.isEmpty() && !reason.equals(told)) {
-            told = reason;
-            tell.accept(reason);
+        if (!reason.isEmpty() && !reason.equals(reported)) {
+            reported = reason;
+            notice.accept(reason);
         }
     }
 

@@ -17,7 +17,7 @@ import org.scoutfs.server.FenceRequests;
  * its fence requests for the mounts of before, which are there too. Most mounts are ready sooner. Safe for all threads.
  */
 final class EarlyControl implements FenceRequests.View, AutoCloseable {
-    private static final long PATIENCE_NANOS = 1_000_000_000;
+    private static final long TIMEOUT_NANOS = 1_000_000_000;
     private static final long LONG_NANOS = 4_000_000_000L;
 
     private final FenceDirectory fences;
@@ -57,7 +57,7 @@ final class EarlyControl implements FenceRequests.View, AutoCloseable {
     @Override
     public void added(FenceRequest request) {
         fences.added(request);
-        host.clock().schedule("scoutfs-control-early", PATIENCE_NANOS, () -> {
+        host.clock().schedule("scoutfs-control-early", TIMEOUT_NANOS, () -> {
             if (request.state() == FenceRequest.State.PENDING) {
                 publishApart();
             }

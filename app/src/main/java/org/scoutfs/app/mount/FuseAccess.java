@@ -53,7 +53,7 @@ public final class FuseAccess {
     }
 
     /** Whether other users may be let into a mount of this process: into root's, else if fuse.conf allows it. */
-    static boolean othersMayLook() {
+    static boolean othersMayAccess() {
         if (isRoot()) {
             return true;
         }

@@ -13,9 +13,9 @@ import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.libc.NameText;
 
 /**
- * A shell that outlives the daemon. It keeps the {@link Heirlooms} open, and starts the next daemon when this one is
- * dead (spec/fuse/restarts.md#the-guardian). If there is to be none, or that gives up, it aborts the FUSE connections.
- * Safe for all threads.
+ * A shell that outlives the daemon. It keeps the {@link InheritedDescriptors} open, and starts the next daemon when
+ * this one is dead (spec/fuse/restarts.md#the-guardian). If there is to be none, or that gives up, it aborts the FUSE
+ * connections. Safe for all threads.
  *
  * <p>A daemon that is killed while one of its threads waits in the kernel, for a page or a directory that is held until
  * some request is answered, does not end: nobody answers any more. It keeps its descriptors, so callers hang instead of
@@ -145,7 +145,7 @@ final class Guardian implements AutoCloseable {
             }
         }
         if (Files.isExecutable(BASH)) {
-            return startLooking(connections, kept, daemon);
+            return startPolling(connections, kept, daemon);
         }
         LOG.log(
                 System.Logger.Level.WARNING,
@@ -158,7 +158,7 @@ final class Guardian implements AutoCloseable {
     }
 
     /** Without the kernel's signal. */
-    static Guardian startLooking(Path connections, List<Integer> kept, long daemon) throws IOException {
+    static Guardian startPolling(Path connections, List<Integer> kept, long daemon) throws IOException {
         return start(connections, kept, List.of(), BASH.toString(), "-t1", daemon);
     }
 
@@ -204,7 +204,7 @@ final class Guardian implements AutoCloseable {
     }
 
     /**
-     * From now on this daemon's end alone means nothing, until {@link #lookAgain}.
+     * From now on this daemon's end alone means nothing, until {@link #watchDaemonAgain}.
      *
      * @return a descriptor for its successor: the guardian acts when that is closed, too
      */
@@ -213,7 +213,7 @@ final class Guardian implements AutoCloseable {
         return shell.input();
     }
 
-    void lookAgain() throws IOException {
+    void watchDaemonAgain() throws IOException {
         say("look");
     }
 

@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.ControlDirectory;
 import org.scoutfs.app.control.FenceDirectory;
-import org.scoutfs.common.LocalAddresses;
+import org.scoutfs.cli.system.LocalAddresses;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -49,7 +49,7 @@ final class MountDaemon {
     /** A busy machine may take some seconds until its devices are open. */
     private static final long DEVICES_NANOS = 8_000_000_000L;
 
-    private static final long LOOK_NANOS = 200_000_000;
+    private static final long POLL_NANOS = 200_000_000;
 
     private final MountOptions options;
     private final MountWords words;
@@ -103,12 +103,17 @@ final class MountDaemon {
                 try {
                     start.joined();
                     FuseMount mounted = mountFuse(host, mount, ledger);
-                    serve(host, mount, mounted, keep(mount, mounted, estate(mount, mounted, file, ledger)), () -> {
-                        wait.end();
-                        LOG.log(System.Logger.Level.INFO, "mounted on {0}", NameText.of(directory));
-                        ready.accept("mounted " + NameText.of(dataPath) + " on " + NameText.of(directory) + " ("
-                                + mount.ident() + ")");
-                    });
+                    serve(
+                            host,
+                            mount,
+                            mounted,
+                            keep(mount, mounted, restartContext(mount, mounted, file, ledger)),
+                            () -> {
+                                wait.end();
+                                LOG.log(System.Logger.Level.INFO, "mounted on {0}", NameText.of(directory));
+                                ready.accept("mounted " + NameText.of(dataPath) + " on " + NameText.of(directory) + " ("
+                                        + mount.ident() + ")");
+                            });
                 } finally {
                     leave(mount);
                 }
@@ -119,14 +124,15 @@ final class MountDaemon {
         }
     }
 
-    private static Keeper.@Nullable Estate estate(
+    private static RestartCoordinator.@Nullable RestartContext restartContext(
             Mount mount, FuseMount mounted, @Nullable LedgerFile file, @Nullable Ledger ledger) {
         Succession succession = mounted.succession();
         if (file == null || ledger == null || succession == null || !(mount.metaDevice() instanceof FileDevice meta)) {
             return null;
         }
         new DaemonProcesses(file, ledger).take(LedgerFile.Role.DAEMON);
-        return new Keeper.Estate(new Heirlooms(mounted.descriptor(), file, meta.descriptor()), ledger, succession);
+        return new RestartCoordinator.RestartContext(
+                new InheritedDescriptors(mounted.descriptor(), file, meta.descriptor()), ledger, succession);
     }
 
     MountOptions options() {
@@ -239,7 +245,8 @@ final class MountDaemon {
      *
      * @param ready is run when the mount has its control directory too
      */
-    void serve(Host machine, Mount mount, FuseMount mounted, Keeper kept, Runnable ready) throws FsException {
+    void serve(Host machine, Mount mount, FuseMount mounted, RestartCoordinator kept, Runnable ready)
+            throws FsException {
         try (kept;
                 mounted) {
             ending.serves(mounted, kept);
@@ -254,16 +261,18 @@ final class MountDaemon {
         }
     }
 
-    private Keeper keep(Mount mount, FuseMount mounted, Keeper.@Nullable Estate estate) throws FsException {
+    private RestartCoordinator keep(
+            Mount mount, FuseMount mounted, RestartCoordinator.@Nullable RestartContext restartContext)
+            throws FsException {
         try {
-            return new Keeper(mount, mounted, estate);
+            return new RestartCoordinator(mount, mounted, restartContext);
         } catch (IOException e) {
             mounted.close();
             throw refused(e);
         }
     }
 
-    private void show(Host machine, Mount mount, FuseMount mounted, Keeper kept, Runnable ready)
+    private void show(Host machine, Mount mount, FuseMount mounted, RestartCoordinator kept, Runnable ready)
             throws FsException, InterruptedException {
         try (ControlDirectory published = ControlDirectory.publish(
                 mount,
@@ -279,8 +288,8 @@ final class MountDaemon {
             start.ready();
             published.setState(ControlDirectory.State.READY);
             ready.run();
-            while (!mounted.awaitUnmounted(LOOK_NANOS)) {
-                kept.look();
+            while (!mounted.awaitUnmounted(POLL_NANOS)) {
+                kept.poll();
             }
             mounted.removeRemains();
         }
@@ -292,7 +301,7 @@ final class MountDaemon {
                 .withCacheMode(CacheMode.valueOf(options.kernelCache().toUpperCase(Locale.ROOT)))
                 .withTransport(Transport.valueOf(options.transport().toUpperCase(Locale.ROOT)))
                 .withAcl(options.acl())
-                .withAllowOther(FuseAccess.othersMayLook())
+                .withAllowOther(FuseAccess.othersMayAccess())
                 .withMountFlags(words.flags())
                 .withLabels(words.labels())
                 .withExclusive(options.exclusive())

@@ -46,7 +46,7 @@ final class MountEnding {
     private volatile boolean signalled;
     private volatile @Nullable Mount begun;
     private volatile @Nullable FuseMount fuse;
-    private volatile @Nullable Keeper keeper;
+    private volatile @Nullable RestartCoordinator coordinator;
     private volatile @Nullable ControlDirectory control;
 
     MountEnding(MountStart start, Path directory) {
@@ -71,8 +71,8 @@ final class MountEnding {
         joined.countDown();
     }
 
-    void serves(FuseMount mounted, Keeper kept) {
-        keeper = kept;
+    void serves(FuseMount mounted, RestartCoordinator kept) {
+        coordinator = kept;
         fuse = mounted;
     }
 
@@ -127,12 +127,12 @@ final class MountEnding {
                     System.Logger.Level.ERROR,
                     "the unmount failed, what was not synced may be lost: {0}",
                     Reason.of(e));
-            DaemonEnd.tellLost(Reason.of(e));
+            DaemonEnd.reportLost(Reason.of(e));
         }
     }
 
     private void noSuccessor() {
-        Keeper kept = keeper;
+        RestartCoordinator kept = coordinator;
         if (kept != null) {
             kept.ending();
         }

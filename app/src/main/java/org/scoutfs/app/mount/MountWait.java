@@ -3,7 +3,7 @@ package org.scoutfs.app.mount;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.scoutfs.common.progress.NowAndThen;
+import org.scoutfs.cli.progress.NowAndThen;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostTimer;
 
@@ -17,30 +17,30 @@ final class MountWait implements AutoCloseable {
 
     private final Host host;
     private final Supplier<String> reason;
-    private final Consumer<String> tell;
+    private final Consumer<String> notice;
     private final long startNanos;
     private final NowAndThen reminders = new NowAndThen();
-    private String told = "";
+    private String reported = "";
     private boolean closed;
     private HostTimer timer;
 
     /** @param reason a phrase; empty if it is nothing unusual */
-    MountWait(Host host, Supplier<String> reason, Consumer<String> tell) {
+    MountWait(Host host, Supplier<String> reason, Consumer<String> notice) {
         this.host = host;
         this.reason = reason;
-        this.tell = tell;
+        this.notice = notice;
         this.startNanos = host.clock().nanoTime();
-        this.timer = host.clock().schedule("scoutfs-mount-wait", SECOND, this::look);
+        this.timer = host.clock().schedule("scoutfs-mount-wait", SECOND, this::poll);
     }
 
-    private synchronized void look() {
+    private synchronized void poll() {
         if (closed) {
             return;
         }
         String now = reason.get();
-        if (!now.equals(told)) {
-            told = now;
-            tell.accept(now);
+        if (!now.equals(reported)) {
+            reported = now;
+            notice.accept(now);
         }
         long nanos = host.clock().nanoTime() - startNanos;
         if (reminders.isTime(nanos) && !now.isEmpty()) {
@@ -50,7 +50,7 @@ final class MountWait implements AutoCloseable {
                     TimeUnit.NANOSECONDS.toSeconds(nanos),
                     now);
         }
-        timer = host.clock().schedule("scoutfs-mount-wait", SECOND, this::look);
+        timer = host.clock().schedule("scoutfs-mount-wait", SECOND, this::poll);
     }
 
     /** The mount is ready. */

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.CommandWithHelp;
-import org.scoutfs.common.Failures;
-import org.scoutfs.common.TimeSpan;
-import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.mounts.MountOwner;
-import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.cli.mounts.MountOwner;
+import org.scoutfs.cli.progress.WaitLine;
+import org.scoutfs.cli.value.TimeSpan;
 import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -73,7 +73,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
         }
         List<RunningDaemon> daemons = directory == null ? ours() : List.of(of(directory));
         if (all) {
-            tellLeftOut(daemons);
+            reportLeftOut(daemons);
         }
         int status = 0;
         for (RunningDaemon daemon : daemons) {
@@ -90,7 +90,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
         return status;
     }
 
-    private void tellLeftOut(List<RunningDaemon> daemons) throws IOException {
+    private void reportLeftOut(List<RunningDaemon> daemons) throws IOException {
         Set<DeviceNumber> seen = new HashSet<>();
         for (MountTable.Entry entry : LocalMounts.all()) {
             if (seen.add(entry.number()) && owner(entry, daemons) == null) {

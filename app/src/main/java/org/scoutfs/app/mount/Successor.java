@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.mounts.DeadMounts;
+import org.scoutfs.cli.mounts.DeadMounts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.counter.Troubles;
 import org.scoutfs.error.Counted;
@@ -64,7 +64,7 @@ final class Successor {
     private static final long RESTARTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final MountDaemon daemon;
-    private final Heirlooms heirlooms;
+    private final InheritedDescriptors descriptors;
     private final Ledger ledger;
     private final boolean asked = !System.getenv(ASKED).isEmpty();
     private final long predecessor = Long.parseLong(System.getenv(PREDECESSOR));
@@ -83,9 +83,9 @@ final class Successor {
         }
     }
 
-    private Successor(MountDaemon daemon, Heirlooms heirlooms, Ledger ledger) {
+    private Successor(MountDaemon daemon, InheritedDescriptors descriptors, Ledger ledger) {
         this.daemon = daemon;
-        this.heirlooms = heirlooms;
+        this.descriptors = descriptors;
         this.ledger = ledger;
     }
 
@@ -107,8 +107,8 @@ final class Successor {
      * @throws FsException if it fails before it has changed anything
      */
     static void run(MountDaemon daemon, PrintWriter pipe) throws FsException {
-        Heirlooms heirlooms = Heirlooms.inherit();
-        Successor successor = new Successor(daemon, heirlooms, Ledger.of(heirlooms.ledgerFile()));
+        InheritedDescriptors descriptors = InheritedDescriptors.inherit();
+        Successor successor = new Successor(daemon, descriptors, Ledger.of(descriptors.ledgerFile()));
         if (successor.asked) {
             successor.checkDevice();
             Rehearsal.run(daemon.metaPath());
@@ -134,7 +134,7 @@ final class Successor {
 
     /** Its path is the same, but may lead elsewhere by now. */
     private void checkDevice() throws FsException {
-        Path kept = Path.of("/proc/self/fd/" + heirlooms.signOfLife());
+        Path kept = Path.of("/proc/self/fd/" + descriptors.signOfLife());
         if (!MountedDevice.isSame(kept, daemon.metaPath())) {
             throw new FsException(
                     Errno.ENODEV,
@@ -145,7 +145,7 @@ final class Successor {
     /** The whole takeover, in its order. Returns when the mount has ended. */
     private void takeOver(Host host) throws FsException, IOException {
         // 1. The predecessor is dead, and no other successor is under way.
-        Takeover takeover = new Takeover(new DaemonProcesses(heirlooms.ledgerFile(), ledger), host.clock());
+        Takeover takeover = new Takeover(new DaemonProcesses(descriptors.ledgerFile(), ledger), host.clock());
         Takeover.Result wait = takeover.awaitDeath(predecessor);
         switch (wait) {
             case NEEDLESS -> DaemonProcess.halt(0);
@@ -184,7 +184,8 @@ final class Successor {
 
         // 8. This daemon gets a guardian of its own. Only now the early directory goes: it shows a failed takeover.
         early.close();
-        Keeper keeper = new Keeper(mount, fuse, new Keeper.Estate(heirlooms, ledger, succession));
+        RestartCoordinator coordinator = new RestartCoordinator(
+                mount, fuse, new RestartCoordinator.RestartContext(descriptors, ledger, succession));
         dismissGuardian();
 
         // 9. The kernel drops what the crash has undone; requests and revocations go on.
@@ -192,12 +193,12 @@ final class Successor {
         report(host, mount, lost.get());
 
         // 10. The control directory appears, and 'scoutfs restart' gets its answer.
-        daemon.serve(host, mount, fuse, keeper, this::ready);
+        daemon.serve(host, mount, fuse, coordinator, this::ready);
     }
 
     /** Whether the mount is to go on. @return its connection */
     private KernelMount judge() throws IOException {
-        KernelMount kernel = KernelMount.inherit(heirlooms.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
+        KernelMount kernel = KernelMount.inherit(descriptors.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
         if (kernel == null || ledger.stage() == Ledger.Stage.ENDING) {
             // The guardian does not see the exit status of a successor that 'scoutfs restart' has asked for.
             String reason = ledger.get(Ledger.Text.END_REASON);
@@ -282,7 +283,7 @@ final class Successor {
         if (asked) {
             Descriptors.close(GUARDIAN_PIPE);
         }
-        heirlooms.ledgerFile().giveUp(LedgerFile.Role.SUCCESSOR);
+        descriptors.ledgerFile().giveUp(LedgerFile.Role.SUCCESSOR);
     }
 
     private void ready() {
@@ -330,7 +331,7 @@ final class Successor {
 
     private void announceEnd(@Nullable String reason) {
         LOG.log(System.Logger.Level.ERROR, "the mount gets no further daemon: {0}", reason);
-        DeadMounts.tellGivenUp(ident(), String.valueOf(reason));
+        DeadMounts.reportGivenUp(ident(), String.valueOf(reason));
         ledger.set(Ledger.Text.END_REASON, String.valueOf(reason));
         ledger.enter(Ledger.Stage.ENDING);
         RestartRequest.answer(ledger, "the mount has ended: " + reason);

@@ -2,10 +2,10 @@ package org.scoutfs.app.mount;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.scoutfs.common.CommandWithHelp;
-import org.scoutfs.common.Failures;
-import org.scoutfs.common.TimeSpan;
-import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.progress.WaitLine;
+import org.scoutfs.cli.value.TimeSpan;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,15 +47,15 @@ public final class UmountCommand extends CommandWithHelp implements Callable<Int
     private long timeoutSeconds;
 
     /** The last that was said of this unmount. */
-    private volatile String told = "scoutfs " + TEXT;
+    private volatile String reported = "scoutfs " + TEXT;
 
     @Override
     public Integer call() throws Exception {
         try {
-            return WaitLine.during(err(), TEXT, () -> told, () -> {
+            return WaitLine.during(err(), TEXT, () -> reported, () -> {
                 Unmount.unmount(directory, new Unmount.How(lazy, force), timeoutSeconds, line -> {
-                    told = "scoutfs umount: " + line;
-                    WaitLine.println(err(), told);
+                    reported = "scoutfs umount: " + line;
+                    WaitLine.println(err(), reported);
                 });
                 return 0;
             });

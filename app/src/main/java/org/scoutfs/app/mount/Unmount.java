@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.scoutfs.common.ProcessText;
-import org.scoutfs.common.mounts.DeadMounts;
-import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountOwner;
+import org.scoutfs.cli.mounts.DeadMounts;
+import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountOwner;
+import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.FuseConnection;
@@ -31,7 +31,7 @@ public final class Unmount {
     private static final long FORCE_SECONDS = 5;
 
     /** How long what is waited for may be nobody's business. */
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 2;
 
     /** What to do with a mount that is in use: take its name away and not wait, or end it, whatever is lost. */
     public record How(boolean lazy, boolean force) {
@@ -41,13 +41,13 @@ public final class Unmount {
     private final Path directory;
     private final How how;
     private final long timeoutSeconds;
-    private final Consumer<String> tell;
+    private final Consumer<String> notice;
 
-    private Unmount(Path directory, How how, long timeoutSeconds, Consumer<String> tell) {
+    private Unmount(Path directory, How how, long timeoutSeconds, Consumer<String> notice) {
         this.directory = directory;
         this.how = how;
         this.timeoutSeconds = timeoutSeconds;
-        this.tell = tell;
+        this.notice = notice;
     }
 
     /** As {@link #unmount(Path, How, long, Consumer)}, without a word. */
@@ -58,10 +58,10 @@ public final class Unmount {
     /**
      * @param directory as a user gave it
      * @param timeoutSeconds how long to wait for the daemon's end
-     * @param tell is given a line when somebody has to do something before it can end, or a process had to be killed
+     * @param notice is given a line when somebody has to do something before it can end, or a process had to be killed
      * @throws FsException EINVAL if no scoutfs volume is mounted there, EBUSY if somebody uses it, ETIMEDOUT
      */
-    public static void unmount(Path directory, How how, long timeoutSeconds, Consumer<String> tell)
+    public static void unmount(Path directory, How how, long timeoutSeconds, Consumer<String> notice)
             throws FsException, IOException {
         Path real;
         try {
@@ -70,7 +70,7 @@ public final class Unmount {
             throw new FsException(Errno.ENOENT, "no directory '" + NameText.of(directory) + "'", e);
         }
         try {
-            new Unmount(real, how, timeoutSeconds, tell).unmount();
+            new Unmount(real, how, timeoutSeconds, notice).unmount();
         } catch (InterruptedException e) {
             throw new FsException(Errno.EINTR, "interrupted while it unmounted", e);
         }
@@ -83,15 +83,15 @@ public final class Unmount {
             return;
         }
         FuseConnection connection = FuseConnection.of(entry);
-        DaemonEnd end = new DaemonEnd(MountOwner.of(entry), name(), connection, tell);
+        DaemonEnd end = new DaemonEnd(MountOwner.of(entry), name(), connection, notice);
         run(command(), end, connection);
         // The daemon goes on to serve the other places.
         if (!isMountedElsewhere(connection)) {
             await(end);
         }
         // A dead daemon has left its runtime directories, and this was the last that reminded of it.
-        DeadMounts.look(MountFacts.RUN);
-        DeadMounts.look(MountFacts.RUN_DEBUG);
+        DeadMounts.clean(MountFacts.RUN);
+        DeadMounts.clean(MountFacts.RUN_DEBUG);
     }
 
     /** A mount may be off its directory already and still have to leave the cluster, or not be on it yet. */
@@ -102,7 +102,7 @@ public final class Unmount {
             String pid = mount.get("pid");
             ProcessHandle leaving = state.equals("unmounting") ? LocalMounts.daemon(pid, name()) : null;
             if (leaving != null) {
-                await(new DaemonEnd(leaving, name(), null, tell));
+                await(new DaemonEnd(leaving, name(), null, notice));
                 return;
             }
             if (state.equals("mounting")) {
@@ -149,7 +149,7 @@ public final class Unmount {
             Process process = builder.start();
             process.getOutputStream().close();
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(how.force() ? FORCE_SECONDS : timeoutSeconds);
-            while (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            while (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 if (System.nanoTime() - deadline > 0) {
                     process.destroy();
                     if (how.force()) {
@@ -157,7 +157,7 @@ public final class Unmount {
                     }
                     throw end.late(timeoutSeconds);
                 }
-                end.look();
+                end.poll();
             }
             if (process.exitValue() != 0) {
                 String text =

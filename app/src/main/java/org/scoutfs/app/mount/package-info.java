@@ -6,8 +6,8 @@
  * for its word on a pipe: {@code ready} or {@code failed}.
  *
  * <p>A mount can outlive its daemon (spec/fuse/restarts.md). Begin at {@code Successor.takeOver}, which has the steps
- * of the new daemon in their order. {@code Keeper} is the old daemon's part, and {@code Guardian} starts the new one
- * after a crash.
+ * of the new daemon in their order. {@code RestartCoordinator} is the old daemon's part, and {@code Guardian} starts
+ * the new one after a crash.
  */
 @NullMarked
 package org.scoutfs.app.mount;

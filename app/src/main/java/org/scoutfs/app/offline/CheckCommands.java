@@ -13,12 +13,12 @@ import org.scoutfs.check.CheckLimits;
 import org.scoutfs.check.CheckProgress;
 import org.scoutfs.check.CheckReport;
 import org.scoutfs.check.VolumeCheck;
-import org.scoutfs.common.Advice;
-import org.scoutfs.common.ByteSizes;
-import org.scoutfs.common.output.NamedValues;
-import org.scoutfs.common.output.Output;
-import org.scoutfs.common.progress.Progress;
-import org.scoutfs.common.progress.ProgressOption;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.progress.Progress;
+import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.Counted;
@@ -124,7 +124,7 @@ public final class CheckCommands {
                 "  scoutfs repair --undo /root/meta.undo /dev/vg/meta"
             })
     public static final class Repair extends Checking {
-        private static final int CAN_BE_MENDED = 3;
+        private static final int REPAIRABLE = 3;
 
         private static final DateTimeFormatter TIME =
                 DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -225,7 +225,7 @@ public final class CheckCommands {
                 return PROBLEMS;
             }
             boolean all = plan.repairs().isEmpty() || apply;
-            return all && !plan.hasMore() ? 0 : CAN_BE_MENDED;
+            return all && !plan.hasMore() ? 0 : REPAIRABLE;
         }
 
         /** @param kept the undo file, if the plan was applied */

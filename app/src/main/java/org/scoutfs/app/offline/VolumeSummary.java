@@ -3,7 +3,7 @@ package org.scoutfs.app.offline;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.UUID;
-import org.scoutfs.common.ByteSizes;
+import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.format.VolumeLayout;

@@ -2,7 +2,7 @@ package org.scoutfs.app.requests;
 
 import java.io.IOException;
 import java.util.List;
-import org.scoutfs.common.progress.ProgressOption;
+import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;

@@ -15,45 +15,45 @@ import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.Stores;
-import org.scoutfs.common.HostName;
-import org.scoutfs.common.Questions;
-import org.scoutfs.common.mounts.ClusterActivity;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.ClusterActivity;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.system.HostName;
+import org.scoutfs.cli.system.TimedCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
     /** A look takes three times as long at the most, but for the first one at a bucket ({@link Stores}). */
-    private static final long PATIENCE_MS = 2_000;
+    private static final long TIMEOUT_MS = 2_000;
 
     /** For questions that go through leaders, which wait two seconds for answers of others. */
-    private static final long LEADER_PATIENCE_MS = 4_000;
+    private static final long LEADER_TIMEOUT_MS = 4_000;
 
     private final Path run;
     private final MountReader host;
     private final Stores stores;
-    private final Questions<Optional<VolumeState>> volumes = new Questions<>();
+    private final TimedCalls<Optional<VolumeState>> volumes = new TimedCalls<>();
 
     /** @param restMs between two polls of a bucket, and two looks at what stores lack */
     Observer(Path run, List<String> stores, long restMs) {
         this.run = run;
-        this.host = MountReader.withRosters(run, PATIENCE_MS);
-        this.stores = new Stores(stores, PATIENCE_MS, restMs);
+        this.host = MountReader.withRosters(run, TIMEOUT_MS);
+        this.stores = new Stores(stores, TIMEOUT_MS, restMs);
     }
 
     /** What this host knows itself: for those who look all the time. */
-    Overview look() throws InterruptedException {
-        return look(host.look(), List.of());
+    Overview observe() throws InterruptedException {
+        return observe(host.read(), List.of());
     }
 
     /** Also what only the hosts of leaders know, if something waits here. */
-    Overview lookAround() throws InterruptedException {
-        List<MountFacts> mounts = host.look();
+    Overview observeCluster() throws InterruptedException {
+        List<MountFacts> mounts = host.read();
         boolean waits =
                 mounts.stream().anyMatch(mount -> mount.figure("fuse_requests_waiting") > 0 && !mount.isUnreadable());
-        return look(mounts, waits ? fencingElsewhere() : List.of());
+        return observe(mounts, waits ? fencingElsewhere() : List.of());
     }
 
     /**
@@ -61,7 +61,7 @@ final class Observer {
      * the leader knows of them.
      */
     private List<Problem> fencingElsewhere() throws InterruptedException {
-        List<MountFacts> local = new MountReader(run, List.of(ClusterActivity.FILE), LEADER_PATIENCE_MS).look();
+        List<MountFacts> local = new MountReader(run, List.of(ClusterActivity.FILE), LEADER_TIMEOUT_MS).read();
         List<MountFacts> all = ClusterActivity.with(local);
         return all.subList(local.size(), all.size()).stream()
                 .filter(mount -> mount.figure(Problem.UNFENCED) > 0)
@@ -69,14 +69,14 @@ final class Observer {
                 .toList();
     }
 
-    private Overview look(List<MountFacts> mounts, List<Problem> elsewhere) throws InterruptedException {
+    private Overview observe(List<MountFacts> mounts, List<Problem> elsewhere) throws InterruptedException {
         Map<String, List<MountFacts>> byVolume = mounts.stream()
                 .filter(MountFacts::isUp)
                 .collect(Collectors.groupingBy(MountFacts::fsid, TreeMap::new, Collectors.toList()));
         Map<String, Callable<Optional<VolumeState>>> questions = new LinkedHashMap<>();
         byVolume.forEach((fsid, local) -> questions.put(fsid, () -> state(local)));
-        Map<String, Optional<VolumeState>> states = volumes.ask(questions, PATIENCE_MS);
-        List<ScrubFacts> scrubs = ScrubFacts.look(ScrubFiles.DIRECTORY, mounts);
+        Map<String, Optional<VolumeState>> states = volumes.ask(questions, TIMEOUT_MS);
+        List<ScrubFacts> scrubs = ScrubFacts.read(ScrubFiles.DIRECTORY, mounts);
         List<Overview.Volume> found = new ArrayList<>();
         byVolume.forEach((fsid, local) -> {
             // Directories of mounts that do not answer have the first digits of the volume's id.
@@ -100,7 +100,7 @@ final class Observer {
                                     scrub.fsid().equals(fsid) && scrub.last().isKnown())
                             .toList()));
         });
-        List<StoreFacts> archives = stores.look(mounts);
+        List<StoreFacts> archives = stores.read(mounts);
         long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         List<Problem> problems = new ArrayList<>(elsewhere);
         problems.addAll(Problem.of(mounts, archives, scrubs, now));

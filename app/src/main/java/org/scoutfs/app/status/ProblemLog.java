@@ -21,7 +21,7 @@ final class ProblemLog {
             DateTimeFormatter.ofPattern("'['yyyy-MM-dd HH:mm:ss'] '", Locale.ROOT);
 
     private final PrintWriter to;
-    private final Map<Key, Problem> told = new HashMap<>();
+    private final Map<Key, Problem> reported = new HashMap<>();
     private Set<Key> before = new HashSet<>();
 
     /** Numbers in its text may change while it lasts. */
@@ -32,16 +32,16 @@ final class ProblemLog {
     }
 
     /** @param problems of one look */
-    void look(List<Problem> problems) {
+    void update(List<Problem> problems) {
         Set<Key> now = new HashSet<>();
         for (Problem problem : problems) {
             Key key = new Key(problem.alert(), problem.where());
-            if (now.add(key) && before.contains(key) && told.putIfAbsent(key, problem) == null) {
+            if (now.add(key) && before.contains(key) && reported.putIfAbsent(key, problem) == null) {
                 print((problem.urgent() ? "urgent: " : "warning: ") + problem.where() + ": " + problem.what()
                         + ". What to do: " + problem.advice());
             }
         }
-        told.entrySet().removeIf(entry -> {
+        reported.entrySet().removeIf(entry -> {
             boolean over = !now.contains(entry.getKey()) && !before.contains(entry.getKey());
             if (over) {
                 print("over: " + entry.getValue().where() + ": "

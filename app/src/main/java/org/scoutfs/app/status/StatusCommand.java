@@ -50,7 +50,7 @@ public final class StatusCommand extends WatchCommand {
             serve(http);
             return 0;
         }
-        Overview overview = new Observer(run, stores, 0).lookAround();
+        Overview overview = new Observer(run, stores, 0).observeCluster();
         out().print(json ? StatusSite.json(overview) : overview.text());
         return switch (overview.level()) {
             case FINE -> 0;

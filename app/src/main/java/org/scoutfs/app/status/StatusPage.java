@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.status.Overview.Space;
-import org.scoutfs.common.output.Amounts;
+import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.error.Counted;
 
 /** A look as one page of HTML that needs nothing else: style and script are in it. */
@@ -32,16 +32,16 @@ final class StatusPage {
             + "'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private final Html page = new Html();
-    private final Watch.Look look;
+    private final Watch.Snapshot snapshot;
     private final Overview overview;
 
-    private StatusPage(Watch.Look look) {
-        this.look = look;
-        this.overview = look.overview();
+    private StatusPage(Watch.Snapshot snapshot) {
+        this.snapshot = snapshot;
+        this.overview = snapshot.overview();
     }
 
-    static String of(Watch.Look look) {
-        return new StatusPage(look).write();
+    static String of(Watch.Snapshot snapshot) {
+        return new StatusPage(snapshot).write();
     }
 
     private String write() {
@@ -123,7 +123,7 @@ final class StatusPage {
         page.add("</p><div class=\"tiles\">");
         space("Data", volume.data());
         space("Metadata", volume.metadata());
-        Map<History.Flow, List<Double>> rates = look.rates().getOrDefault(volume.fsid(), Map.of());
+        Map<History.Flow, List<Double>> rates = snapshot.rates().getOrDefault(volume.fsid(), Map.of());
         chart("Operations", rates, History.Flow.OPERATIONS);
         chart("Read", rates, History.Flow.READ);
         chart("Written", rates, History.Flow.WRITTEN);

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.DeviceErrors;
-import org.scoutfs.common.Failures;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
-import org.scoutfs.common.mounts.Roster;
+import org.scoutfs.cli.command.DeviceErrors;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.mounts.Roster;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.DeviceException;
@@ -61,7 +61,7 @@ public record VolumeState(
     /** All mounts of this host. */
     static List<MountFacts> mounts() throws FsException {
         try {
-            return MountReader.withRosters(MountFacts.RUN, TIMEOUT_MS).look();
+            return MountReader.withRosters(MountFacts.RUN, TIMEOUT_MS).read();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FsException(Errno.EINTR, "interrupted while the mounts were asked", e);

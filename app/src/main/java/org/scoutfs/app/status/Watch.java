@@ -18,12 +18,12 @@ public final class Watch implements AutoCloseable {
     private final Observer observer;
     private final ProblemLog log;
     private final Map<String, History> histories = new HashMap<>();
-    private final CountDownLatch looked = new CountDownLatch(1);
+    private final CountDownLatch firstSnapshot = new CountDownLatch(1);
     private final Thread thread;
-    private volatile Look last = new Look(new Overview("", 0, List.of(), List.of(), List.of()), Map.of());
+    private volatile Snapshot last = new Snapshot(new Overview("", 0, List.of(), List.of(), List.of()), Map.of());
 
     /** One look, with the rates of the last hour by volume. It is served without a login. */
-    record Look(Overview overview, Map<String, Map<History.Flow, List<Double>>> rates) {}
+    record Snapshot(Overview overview, Map<String, Map<History.Flow, List<Double>>> rates) {}
 
     /** Begins to look, and tells {@code log} when problems begin and end. */
     public Watch(Path run, List<String> stores, PrintWriter log) {
@@ -37,10 +37,10 @@ public final class Watch implements AutoCloseable {
     private void watch() {
         try {
             while (true) {
-                Overview overview = observer.look();
-                last = new Look(overview.withoutFileNames(), rates(overview, System.nanoTime()));
-                looked.countDown();
-                log.look(overview.problems());
+                Overview overview = observer.observe();
+                last = new Snapshot(overview.withoutFileNames(), rates(overview, System.nanoTime()));
+                firstSnapshot.countDown();
+                log.update(overview.problems());
                 TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
             }
         } catch (InterruptedException e) {
@@ -60,8 +60,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Waits only for the first one. */
-    Look last() throws InterruptedException {
-        looked.await();
+    Snapshot last() throws InterruptedException {
+        firstSnapshot.await();
         return last;
     }
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
-import org.scoutfs.common.Questions;
+import org.scoutfs.cli.system.TimedCalls;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 
@@ -26,7 +26,7 @@ import org.scoutfs.libc.NameText;
  */
 final class SupportArchive implements AutoCloseable {
     /** Of one text: the end of it. Threads, logs and the like are far smaller. */
-    private static final int MOST_CHARS = 16 << 20;
+    private static final int MAX_CHARS = 16 << 20;
 
     private static final int BLOCK = 512;
     private static final int NAME_BYTES = 100;
@@ -111,7 +111,7 @@ final class SupportArchive implements AutoCloseable {
     /** @return what was taken and what was not, a line for each */
     List<String> take(Part part) throws InterruptedException {
         Target to = new Target();
-        if (new Questions<Boolean>()
+        if (new TimedCalls<Boolean>()
                 .ask(Map.of(part.name, () -> to.take(part.source)), part.limitMs)
                 .isEmpty()) {
             to.miss("the rest did not come within " + part.limitMs / 1000 + " s");
@@ -129,9 +129,9 @@ final class SupportArchive implements AutoCloseable {
     }
 
     private synchronized void add(String path, String text) throws IOException {
-        String end = text.length() <= MOST_CHARS
+        String end = text.length() <= MAX_CHARS
                 ? text
-                : "(only the end is here)\n" + text.substring(text.length() - MOST_CHARS);
+                : "(only the end is here)\n" + text.substring(text.length() - MAX_CHARS);
         String withoutLogins = LOGIN_IN_URL.matcher(end).replaceAll("taken-out");
         byte[] clean =
                 NameText.encode(obscured.apply(SECRET.matcher(withoutLogins).replaceAll("$1(taken out)")));

@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.WatchCommand;
 import org.scoutfs.app.support.SupportArchive.Part;
-import org.scoutfs.common.HostName;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.system.HostName;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
         })
 public final class SupportCommand extends WatchCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
-    private static final long PATIENCE_MS = 3_000;
+    private static final long TIMEOUT_MS = 3_000;
     private static final long CHECK_MS = 600_000;
     private static final int KEY_BYTES = 32;
 
@@ -82,7 +82,7 @@ public final class SupportCommand extends WatchCommand {
         Instant now = Instant.now();
         String name = "scoutfs-support-" + TIME.format(now.atZone(ZoneId.systemDefault()));
         Path file = output == null ? Path.of(name + ".tar.gz") : output;
-        List<MountFacts> mounts = new MountReader(run, List.of(), PATIENCE_MS).look();
+        List<MountFacts> mounts = new MountReader(run, List.of(), TIMEOUT_MS).read();
         SupportArchive archive = create(file, name, now.getEpochSecond(), mounts);
         boolean complete = false;
         try {

@@ -1,6 +1,6 @@
 package org.scoutfs.app.tape;
 
-import org.scoutfs.common.CommandWithHelp;
+import org.scoutfs.cli.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs tape}. */

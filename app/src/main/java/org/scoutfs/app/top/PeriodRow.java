@@ -5,8 +5,8 @@ import java.util.List;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.bulk.QueueLength;
-import org.scoutfs.common.output.FieldSink;
-import org.scoutfs.common.output.Row;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.Row;
 import org.scoutfs.host.WaitCause;
 
 /** A {@link Period} for programs: whole numbers, counts and not rates. */

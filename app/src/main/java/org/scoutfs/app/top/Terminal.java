@@ -14,8 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.ProcessText;
-import org.scoutfs.common.Signals;
+import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.cli.system.Signals;
 import org.scoutfs.libc.CFunction;
 
 /**

@@ -15,13 +15,13 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
-import org.scoutfs.common.TimeSpan;
-import org.scoutfs.common.mounts.ClusterActivity;
-import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountOwner;
-import org.scoutfs.common.mounts.MountReader;
-import org.scoutfs.common.output.Output;
+import org.scoutfs.cli.mounts.ClusterActivity;
+import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountOwner;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.value.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.MountTable;
@@ -53,8 +53,8 @@ import picocli.CommandLine.Parameters;
             "  scoutfs top --store /mnt/tape    also how many files wait to be archived"
         })
 public final class TopCommand extends WatchCommand {
-    /** One that hangs is waited for once, see {@link org.scoutfs.common.Questions}. */
-    private static final long PATIENCE_MS = 5_000;
+    /** One that hangs is waited for once, see {@link org.scoutfs.cli.system.TimedCalls}. */
+    private static final long TIMEOUT_MS = 5_000;
 
     private static final long STORE_REST_MS = 30_000;
     private static final long DELAY_MAX = 3600;
@@ -101,8 +101,8 @@ public final class TopCommand extends WatchCommand {
         if (cluster) {
             files.add(ClusterActivity.FILE);
         }
-        MountReader host = new MountReader(run, files, PATIENCE_MS);
-        List<MountFacts> all = host.look();
+        MountReader host = new MountReader(run, files, TIMEOUT_MS);
+        List<MountFacts> all = host.read();
         List<MountFacts> before = ClusterActivity.with(chosen(all));
         long time = System.nanoTime();
         if (before.isEmpty()) {
@@ -116,17 +116,17 @@ public final class TopCommand extends WatchCommand {
 
     private void watch(MountReader host, List<MountFacts> first, long firstTime, @Nullable Terminal terminal)
             throws InterruptedException {
-        Stores archives = new Stores(stores, PATIENCE_MS, STORE_REST_MS);
+        Stores archives = new Stores(stores, TIMEOUT_MS, STORE_REST_MS);
         List<MountFacts> before = first;
         long time = firstTime;
         boolean goesOn = true;
         while (goesOn && pause(terminal)) {
-            List<MountFacts> all = host.look();
+            List<MountFacts> all = host.read();
             List<MountFacts> here = chosen(all);
             long moment = System.nanoTime();
             List<MountFacts> now = ClusterActivity.with(here);
             List<Period> periods = periods(before, now, moment - time);
-            List<StoreFacts> found = archives.look(all);
+            List<StoreFacts> found = archives.read(all);
             List<Problem> problems = Problem.of(here, found, System.currentTimeMillis() / 1000);
             before = now;
             time = moment;

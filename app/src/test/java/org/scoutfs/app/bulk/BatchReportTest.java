@@ -17,7 +17,7 @@ import org.scoutfs.format.Le;
 
 /** What a user hears of batches. */
 class BatchReportTest implements Report {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final MemorySegment entries = MemorySegment.ofArray(new byte[100_000]);
     private final MemorySegment outcomes = MemorySegment.ofArray(new byte[1000]);
     private long used;
@@ -45,12 +45,12 @@ class BatchReportTest implements Report {
         for (int batch = 0; batch < 2; batch++) {
             report.ran(BulkOrder.WRITE, entries.asSlice(0, used), outcomes);
         }
-        assertThat(told).containsExactly("/top/closed EACCES ", "/top/open/large EACCES ");
+        assertThat(reported).containsExactly("/top/closed EACCES ", "/top/open/large EACCES ");
     }
 
     @Override
     public void failed(String path, Errno errno, String more) {
-        told.add(path + " " + errno + " " + more);
+        reported.add(path + " " + errno + " " + more);
     }
 
     @Override

@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 class SlowReadsTest {
     @Test
     void aReadThatLastsIsToldNowAndThen() {
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         long start = System.nanoTime() + TimeUnit.DAYS.toNanos(1);
-        try (SlowReads reads = new SlowReads(told::add)) {
-            reads.look(start);
+        try (SlowReads reads = new SlowReads(reported::add)) {
+            reads.poll(start);
             reads.begin("/mnt/a", start);
-            reads.look(start + TimeUnit.SECONDS.toNanos(9));
-            assertThat(told).isEmpty();
+            reads.poll(start + TimeUnit.SECONDS.toNanos(9));
+            assertThat(reported).isEmpty();
             for (int seconds = 10; seconds < 60; seconds++) {
-                reads.look(start + TimeUnit.SECONDS.toNanos(seconds));
+                reads.poll(start + TimeUnit.SECONDS.toNanos(seconds));
             }
         }
-        assertThat(told).hasSize(3);
-        assertThat(told.getFirst())
+        assertThat(reported).hasSize(3);
+        assertThat(reported.getFirst())
                 .startsWith("waits for the contents of '/mnt/a', 10 s so far. If they are in an archive");
     }
 }

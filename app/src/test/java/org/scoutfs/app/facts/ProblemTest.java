@@ -14,8 +14,8 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
 
 /** Directories of files stand for mounts. */
@@ -38,8 +38,8 @@ class ProblemTest {
         Files.writeString(directory.resolve("volume_figures"), volume);
     }
 
-    private List<MountFacts> look() throws InterruptedException {
-        return new MountReader(run, List.of("mine"), 60_000).look();
+    private List<MountFacts> readMounts() throws InterruptedException {
+        return new MountReader(run, List.of("mine"), 60_000).read();
     }
 
     @Test
@@ -47,14 +47,14 @@ class ProblemTest {
         mount("f.a.r.a", "127.0.0.1:42000", "locks_held 7\n", SOUND_VOLUME);
         Files.writeString(run.resolve("f.a.r.a/mine"), "told\n");
 
-        MountFacts mount = look().getFirst();
+        MountFacts mount = readMounts().getFirst();
 
         assertThat(mount.isUp()).isTrue();
         assertThat(mount.mountPoint()).isEqualTo("/mnt/a");
         assertThat(mount.figure("locks_held")).isEqualTo(7);
         assertThat(mount.volume()).containsEntry("free_data_blocks", 500L);
         assertThat(mount.files().get("mine")).isEqualTo("told");
-        assertThat(Problem.of(look())).isEmpty();
+        assertThat(Problem.of(readMounts())).isEmpty();
     }
 
     @Test
@@ -65,7 +65,7 @@ class ProblemTest {
         mount("f.b.r.b", "", "corrupt_dirent_name_len 1\n", full);
         Files.createDirectories(run.resolve("f.c.r.c"));
 
-        List<Problem> problems = Problem.of(look());
+        List<Problem> problems = Problem.of(readMounts());
 
         assertThat(problems)
                 .extracting(Problem::alert)
@@ -88,15 +88,15 @@ class ProblemTest {
         mount("f.a.r.a", "", "", SOUND_VOLUME);
         Path directory = run.resolve("f.a.r.a");
         Files.writeString(directory.resolve("missing_leader"), "nobody leads: 1 of 3. Mount it on 10.0.0.2\n");
-        assertThat(Problem.of(look())).singleElement().satisfies(problem -> {
+        assertThat(Problem.of(readMounts())).singleElement().satisfies(problem -> {
             assertThat(problem.what()).isEqualTo("no leader: changes, syncs and new mounts wait. nobody leads: 1 of 3");
             assertThat(problem.advice()).isEqualTo("Mount it on 10.0.0.2");
         });
 
         Files.writeString(directory.resolve("state"), "mounting\n");
-        assertThat(Problem.of(look())).as("it has only begun").isEmpty();
+        assertThat(Problem.of(readMounts())).as("it has only begun").isEmpty();
         Files.writeString(directory.resolve("waits_for"), "a leader: nobody leads. Mount it on 10.0.0.2\n");
-        assertThat(Problem.of(look())).singleElement().satisfies(problem -> {
+        assertThat(Problem.of(readMounts())).singleElement().satisfies(problem -> {
             assertThat(problem.where()).isEqualTo("/mnt/a");
             assertThat(problem.what()).isEqualTo("it is being mounted, and waits for a leader: nobody leads");
         });
@@ -107,7 +107,7 @@ class ProblemTest {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path troubles = run.resolve("f.a.r.a/troubles");
         Files.writeString(troubles, "");
-        assertThat(Problem.of(look())).isEmpty();
+        assertThat(Problem.of(readMounts())).isEmpty();
 
         StringBuilder all = new StringBuilder();
         for (Trouble trouble : Trouble.values()) {
@@ -117,7 +117,7 @@ class ProblemTest {
                     .append('\n');
         }
         Files.writeString(troubles, all + "of_a_later_release what\n");
-        List<Problem> problems = Problem.of(look());
+        List<Problem> problems = Problem.of(readMounts());
 
         assertThat(problems).hasSize(Trouble.values().length);
         assertThat(problems).allSatisfy(problem -> {
@@ -131,10 +131,10 @@ class ProblemTest {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path quorum = Files.createDirectory(run.resolve("f.a.r.a/quorum"));
         Files.writeString(quorum.resolve("failure"), "\n");
-        assertThat(Problem.of(look())).isEmpty();
+        assertThat(Problem.of(readMounts())).isEmpty();
 
         Files.writeString(quorum.resolve("failure"), "the slot is in use twice\n");
-        assertThat(Problem.of(look())).singleElement().satisfies(problem -> {
+        assertThat(Problem.of(readMounts())).singleElement().satisfies(problem -> {
             assertThat(problem.alert()).isEqualTo("ScoutfsQuorumLeft");
             assertThat(problem.what()).endsWith("any more: the slot is in use twice");
         });
@@ -144,31 +144,33 @@ class ProblemTest {
     void damageThatAScrubHasFoundIsAProblem() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path scrubs = Files.createDirectory(run.resolve("scrubs"));
-        assertThat(ScrubFacts.look(scrubs, look())).isEmpty();
+        assertThat(ScrubFacts.read(scrubs, readMounts())).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.last"), "began 5\nended 6\nplace end\n");
         Files.writeString(
                 scrubs.resolve("0123456789abcdef-data.last"), "began 7\nended 8\nplace end\nproblem /a: other bytes\n");
-        List<ScrubFacts> found = ScrubFacts.look(scrubs, look());
+        List<ScrubFacts> found = ScrubFacts.read(scrubs, readMounts());
 
         assertThat(found).extracting(ScrubFacts::subject).containsExactly("metadata", "contents");
-        assertThat(Problem.of(look(), List.of(), found, 10)).singleElement().satisfies(problem -> {
-            assertThat(problem.alert()).isEqualTo("ScoutfsScrubFound");
-            assertThat(problem.what()).contains("/a: other bytes");
-        });
+        assertThat(Problem.of(readMounts(), List.of(), found, 10))
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.alert()).isEqualTo("ScoutfsScrubFound");
+                    assertThat(problem.what()).contains("/a: other bytes");
+                });
     }
 
     @Test
     void aScrubThatCouldNotGoOnIsAProblemUntilOneCan() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path scrubs = Files.createDirectory(run.resolve("scrubs"));
-        assertThat(ScrubFacts.look(scrubs, look())).isEmpty();
+        assertThat(ScrubFacts.read(scrubs, readMounts())).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.lock"), "");
-        assertThat(ScrubFacts.failures(ScrubFacts.look(scrubs, look()))).isEmpty();
+        assertThat(ScrubFacts.failures(ScrubFacts.read(scrubs, readMounts()))).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.failed"), "/dev/meta: read failed\n");
-        assertThat(ScrubFacts.failures(ScrubFacts.look(scrubs, look())))
+        assertThat(ScrubFacts.failures(ScrubFacts.read(scrubs, readMounts())))
                 .singleElement()
                 .isEqualTo(
                         Alert.SCRUB_FAILS.problem("volume 0123456789abcdef", "/dev/meta: read failed", " of metadata"));
@@ -177,10 +179,10 @@ class ProblemTest {
     @Test
     void spaceThatOthersHaveFreedSinceIsSeen() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "data_full 1\n", SOUND_VOLUME + "spare_data_blocks 65536\n");
-        assertThat(Problem.of(look())).isEmpty();
+        assertThat(Problem.of(readMounts())).isEmpty();
 
         mount("f.a.r.a", "127.0.0.1:42000", "data_full 1\n", SOUND_VOLUME + "spare_data_blocks 7\n");
-        assertThat(Problem.of(look())).extracting(Problem::alert).containsExactly("ScoutfsDataFull");
+        assertThat(Problem.of(readMounts())).extracting(Problem::alert).containsExactly("ScoutfsDataFull");
     }
 
     @Test
@@ -206,8 +208,8 @@ class ProblemTest {
         Path gone = Files.createDirectory(run.resolve("gone"));
         TestStores.createVersion1(store, 1, 0x0123456789abcdefL);
 
-        List<MountFacts> mounts = look();
-        List<StoreFacts> stores = new Stores(List.of(store.toString(), gone.toString()), 60_000, 0).look(mounts);
+        List<MountFacts> mounts = readMounts();
+        List<StoreFacts> stores = new Stores(List.of(store.toString(), gone.toString()), 60_000, 0).read(mounts);
 
         assertThat(Problem.of(mounts, stores, 0))
                 .extracting(Problem::alert)

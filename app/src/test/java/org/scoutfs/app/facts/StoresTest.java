@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountFiles;
-import org.scoutfs.common.mounts.Stall;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFiles;
+import org.scoutfs.cli.mounts.Stall;
 
 @Timeout(60)
 class StoresTest {
@@ -70,7 +70,7 @@ class StoresTest {
         List<MountFacts> mounts =
                 List.of(mount("1", Stall.FILE, ""), mount("2", Stall.FILE, hung), mount("3", "unreadable", ""));
 
-        new Stores(List.of("no-such-directory"), MINUTE_MS, 0, store).look(mounts);
+        new Stores(List.of("no-such-directory"), MINUTE_MS, 0, store).read(mounts);
 
         assertThat(store.volumes).containsOnlyKeys(1L);
     }
@@ -81,7 +81,7 @@ class StoresTest {
     }
 
     private static boolean isUp(Stores stores) throws InterruptedException {
-        return stores.look(List.of()).getFirst().progress() != null;
+        return stores.read(List.of()).getFirst().progress() != null;
     }
 
     @Test

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.Problem;
-import org.scoutfs.common.HostName;
-import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.system.HostName;
 
 /** {@code scoutfs locks}, and what {@code status} and the log say of file locks, with two real mounts. */
 @Tag("slow")
@@ -57,7 +57,7 @@ class LockListIT {
 
     /** Of one mount: other tests have mounts, too. */
     static List<String> problems(Path mountPoint) throws InterruptedException {
-        List<MountFacts> mounts = new MountReader(MountFacts.RUN, List.of(), 10_000).look();
+        List<MountFacts> mounts = new MountReader(MountFacts.RUN, List.of(), 10_000).read();
         return Problem.of(mounts).stream()
                 .filter(problem -> problem.where().equals(mountPoint.toString()))
                 .map(Problem::what)

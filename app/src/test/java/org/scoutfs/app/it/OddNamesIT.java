@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.common.ProcessText;
+import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.libc.NameText;
 
 /**

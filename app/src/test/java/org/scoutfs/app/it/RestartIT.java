@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.cli.mounts.LocalMounts;
 
 /**
  * A mount gets other daemons while a program holds all that it can; {@code restarted.py} has the stories.

@@ -21,7 +21,7 @@ import org.scoutfs.app.SecretSearch;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.status.VolumeState;
 import org.scoutfs.block.SecureSwitch;
-import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;

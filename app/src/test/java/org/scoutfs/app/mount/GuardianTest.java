@@ -53,7 +53,7 @@ class GuardianTest {
         Process parent = new ProcessBuilder("sh", "-c", "read end & echo $!; exec sleep 1000").start();
         try {
             long daemon = Long.parseLong(parent.inputReader().readLine());
-            Guardian guardian = Guardian.startLooking(connections, List.of(), daemon);
+            Guardian guardian = Guardian.startPolling(connections, List.of(), daemon);
             guardian.watch(53);
             awaitEnd(guardian);
             assertThat(abort).hasContent("1");
@@ -65,7 +65,7 @@ class GuardianTest {
     @Test
     void whoOnlyLooksHearsOfAnOrderlyEndToo() throws Exception {
         Needs.programs("bash");
-        Guardian guardian = Guardian.startLooking(
+        Guardian guardian = Guardian.startPolling(
                 connections, List.of(), ProcessHandle.current().pid());
         guardian.watch(53);
         guardian.close();

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountFiles;
-import org.scoutfs.common.mounts.MountReader;
-import org.scoutfs.common.mounts.Roster;
+import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountFiles;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.mounts.Roster;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MountedClient;
 import org.scoutfs.format.QuorumConfig;
@@ -50,7 +50,7 @@ class MountsCommandTest {
         MountReader reader = MountReader.withRosters(run, 60_000);
 
         Files.createDirectory(files.resolve(Roster.FILE));
-        assertThatThrownBy(() -> VolumeState.forEach(null, reader.look(), volume -> {}))
+        assertThatThrownBy(() -> VolumeState.forEach(null, reader.read(), volume -> {}))
                 .hasMessageContaining("it hangs, fails or is damaged");
 
         Files.delete(files.resolve(Roster.FILE));
@@ -63,7 +63,7 @@ class MountsCommandTest {
                 new LeaderFinder.Leader(0, -3, config.slot(0)));
         Files.writeString(files.resolve(Roster.FILE), roster.text() + "of a later release\n");
         List<VolumeState> shown = new ArrayList<>();
-        VolumeState.forEach(null, reader.look(), shown::add);
+        VolumeState.forEach(null, reader.read(), shown::add);
         assertThat(shown)
                 .containsExactly(
                         new VolumeState(onDevice.fsid(), config, onDevice.slots(), roster.clients(), roster.leader()));

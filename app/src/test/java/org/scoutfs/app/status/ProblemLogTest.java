@@ -25,17 +25,17 @@ class ProblemLogTest {
         Problem lower = new Problem("Low", false, "volume 1", "3 % are free", "delete files");
         Problem moment = new Problem("Down", true, "f.1.r.2", "no answer", "look");
 
-        log.look(List.of(low, moment));
+        log.update(List.of(low, moment));
         assertThat(lines()).isEmpty();
-        log.look(List.of(lower));
-        log.look(List.of(low));
+        log.update(List.of(lower));
+        log.update(List.of(low));
         assertThat(lines()).containsExactly("warning: volume 1: 3 % are free. What to do: delete files");
-        log.look(List.of());
-        log.look(List.of(low));
-        log.look(List.of());
+        log.update(List.of());
+        log.update(List.of(low));
+        log.update(List.of());
         assertThat(lines()).hasSize(1);
-        log.look(List.of());
-        log.look(List.of());
+        log.update(List.of());
+        log.update(List.of());
         assertThat(lines()).hasSize(2).last().isEqualTo("over: volume 1: 3 % are free");
     }
 }

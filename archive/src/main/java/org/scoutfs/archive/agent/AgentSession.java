@@ -25,7 +25,7 @@ import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;

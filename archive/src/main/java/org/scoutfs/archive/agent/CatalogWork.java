@@ -18,7 +18,7 @@ import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;

@@ -13,7 +13,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.ByteSizes;
+import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;

@@ -6,11 +6,11 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.ioctl.MailboxStep;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.ioctl.MailboxStep;
 import org.scoutfs.libc.NameText;
 
 /** A command's side of the mailbox: asks the agent of this host, and waits for the answer. One thread. */

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.volume.AgentMailbox;
-import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.fuse.ioctl.Asker;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 
 /**

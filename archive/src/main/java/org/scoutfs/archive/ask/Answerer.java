@@ -3,8 +3,8 @@ package org.scoutfs.archive.ask;
 import java.io.IOException;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.ioctl.Asker;
-import org.scoutfs.fuse.ioctl.MailboxStep;
+import org.scoutfs.ioctl.Asker;
+import org.scoutfs.ioctl.MailboxStep;
 
 /** Answers one kind of question. Called by several threads, but for each user by one at a time. */
 public interface Answerer {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**

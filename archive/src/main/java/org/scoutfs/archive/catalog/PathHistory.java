@@ -97,7 +97,7 @@ public final class PathHistory {
     private int limit = Integer.MAX_VALUE;
 
     /** @param entries as many as there are names if it is complete; it is found if it is shown, too */
-    private record Look(
+    private record Resolved(
             CatalogState state,
             List<Entry> entries,
             boolean complete,
@@ -110,11 +110,11 @@ public final class PathHistory {
         }
 
         /** Whether it was the same at all states between this one and another one. */
-        boolean isUnchanged(Look other) {
+        boolean isUnchanged(Resolved other) {
             return found == other.found && isSamePlace(other) && (complete ? isSameInode(other) : hadNoNewName(other));
         }
 
-        private boolean isSamePlace(Look other) {
+        private boolean isSamePlace(Resolved other) {
             if (entries.size() != other.entries.size()) {
                 return false;
             }
@@ -127,7 +127,7 @@ public final class PathHistory {
             return true;
         }
 
-        private boolean isSameInode(Look other) {
+        private boolean isSameInode(Resolved other) {
             return last != null
                     && other.last != null
                     && last.item().metaSeq() == other.last.item().metaSeq()
@@ -135,7 +135,7 @@ public final class PathHistory {
                     && last.xattrs().size() == other.last.xattrs().size();
         }
 
-        private boolean hadNoNewName(Look other) {
+        private boolean hadNoNewName(Resolved other) {
             return last == null
                     || other.last == null
                     || last.item().nextReaddirPos() == other.last.item().nextReaddirPos();
@@ -165,20 +165,20 @@ public final class PathHistory {
     public List<Moment> moments(Set<CatalogState> damaged) throws FsException, IOException {
         moments.clear();
         limit = Integer.MAX_VALUE;
-        Look last = null;
+        Resolved last = null;
         for (List<CatalogState> history : catalog.histories()) {
             List<CatalogState> states =
                     history.stream().filter(state -> !damaged.contains(state)).toList();
             if (states.isEmpty()) {
                 continue;
             }
-            Look first = look(states.getFirst());
+            Resolved first = resolve(states.getFirst());
             if (last != null) {
                 add(last, first, false);
             } else if (first.found) {
                 addThere(first);
             }
-            last = look(states.getLast());
+            last = resolve(states.getLast());
             compare(states, 0, first, states.size() - 1, last);
         }
         return List.copyOf(moments);
@@ -195,11 +195,11 @@ public final class PathHistory {
         limit = count;
         int from =
                 (int) states.stream().filter(state -> state.number() <= after).count() - 1;
-        Look first = look(states.get(Math.max(0, from)));
+        Resolved first = resolve(states.get(Math.max(0, from)));
         if (from < 0 && first.found) {
             addThere(first);
         }
-        compare(states, Math.max(0, from), first, states.size() - 1, look(states.getLast()));
+        compare(states, Math.max(0, from), first, states.size() - 1, resolve(states.getLast()));
         return List.copyOf(moments);
     }
 
@@ -213,37 +213,38 @@ public final class PathHistory {
         if (states.isEmpty()) {
             return null;
         }
-        Predicate<Look> fits = look -> look.found && look.last != null && wanted.test(look.ino(), look.last);
-        Look end = look(states.getLast());
+        Predicate<Resolved> fits =
+                resolved -> resolved.found && resolved.last != null && wanted.test(resolved.ino(), resolved.last);
+        Resolved end = resolve(states.getLast());
         return fits.test(end)
                 ? end.state
-                : lastBefore(states, 0, look(states.getFirst()), states.size() - 1, end, fits);
+                : lastBefore(states, 0, resolve(states.getFirst()), states.size() - 1, end, fits);
     }
 
     /** @param after does not fit */
     private @Nullable CatalogState lastBefore(
-            List<CatalogState> states, int from, Look before, int to, Look after, Predicate<Look> fits)
+            List<CatalogState> states, int from, Resolved before, int to, Resolved after, Predicate<Resolved> fits)
             throws FsException, IOException {
         if (to - from <= 1 || before.isUnchanged(after)) {
             return fits.test(before) ? before.state : null;
         }
         int middle = (from + to) >>> 1;
-        Look between = look(states.get(middle));
+        Resolved between = resolve(states.get(middle));
         CatalogState later = lastBefore(states, middle, between, to, after, fits);
         return later != null ? later : lastBefore(states, from, before, middle, between, fits);
     }
 
-    private Look look(CatalogState state) throws FsException, IOException {
+    private Resolved resolve(CatalogState state) throws FsException, IOException {
         CatalogLookup lookup = catalog.lookup(state, readers);
         List<Entry> entries = view.entries(lookup);
         long last =
                 entries.isEmpty() ? CatalogLookup.ROOT.ino() : entries.getLast().ino();
         CatalogInode inode = lookup.inode(last);
         boolean complete = entries.size() == view.length();
-        return new Look(state, entries, complete, complete && (inode == null || view.shows(inode)), inode);
+        return new Resolved(state, entries, complete, complete && (inode == null || view.shows(inode)), inode);
     }
 
-    private void compare(List<CatalogState> states, int from, Look before, int to, Look after)
+    private void compare(List<CatalogState> states, int from, Resolved before, int to, Resolved after)
             throws FsException, IOException {
         if (from == to || moments.size() >= limit || before.isUnchanged(after)) {
             return;
@@ -253,12 +254,12 @@ public final class PathHistory {
             return;
         }
         int middle = (from + to) >>> 1;
-        Look between = look(states.get(middle));
+        Resolved between = resolve(states.get(middle));
         compare(states, from, before, middle, between);
         compare(states, middle, between, to, after);
     }
 
-    private void add(Look before, Look after, boolean sameHistory) throws FsException, IOException {
+    private void add(Resolved before, Resolved after, boolean sameHistory) throws FsException, IOException {
         if (after.found) {
             if (!before.found || before.ino() != after.ino() || !isAlike(after.ino(), before.last, after.last)) {
                 addThere(after);
@@ -268,14 +269,14 @@ public final class PathHistory {
         }
     }
 
-    private void addThere(Look look) {
-        if (look.last != null) {
+    private void addThere(Resolved resolved) {
+        if (resolved.last != null) {
             moments.add(new Moment(
-                    look.state,
+                    resolved.state,
                     Change.THERE,
-                    look.ino(),
-                    view.shown(look.last),
-                    stored.of(look.ino(), look.last),
+                    resolved.ino(),
+                    view.shown(resolved.last),
+                    stored.of(resolved.ino(), resolved.last),
                     null));
         }
     }
@@ -296,7 +297,7 @@ public final class PathHistory {
     }
 
     /** An inode that was removed is as it was before: nothing says that it has gone. */
-    private void addGone(Look before, Look after, boolean sameHistory) throws FsException, IOException {
+    private void addGone(Resolved before, Resolved after, boolean sameHistory) throws FsException, IOException {
         CatalogInode was = Objects.requireNonNull(before.last);
         CatalogLookup lookup = catalog.lookup(after.state, readers);
         CatalogInode is = lookup.inode(before.ino());

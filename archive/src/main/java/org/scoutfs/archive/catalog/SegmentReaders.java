@@ -15,7 +15,7 @@ final class SegmentReaders {
     /** What all segments that are read as one read ahead together. */
     private static final int READ_AHEAD_BYTES = 64 << 20;
 
-    private static final int MOST_READ_AHEAD_BYTES = 8 << 20;
+    private static final int MAX_READ_AHEAD_BYTES = 8 << 20;
 
     private final StoredSegments segments;
     private final BlockCache cache = new BlockCache();
@@ -44,7 +44,7 @@ final class SegmentReaders {
 
     /** The records of several segments as one, from those of an inode on. */
     RecordCursor merged(List<Segment> newestFirst, long fromIno) throws IOException {
-        int ahead = Math.min(MOST_READ_AHEAD_BYTES, READ_AHEAD_BYTES / Math.max(1, newestFirst.size()));
+        int ahead = Math.min(MAX_READ_AHEAD_BYTES, READ_AHEAD_BYTES / Math.max(1, newestFirst.size()));
         List<RecordCursor> cursors = new ArrayList<>();
         for (Segment segment : newestFirst) {
             cursors.add(new SegmentCursor(open(segment), ahead, RecordKeys.first(fromIno)));

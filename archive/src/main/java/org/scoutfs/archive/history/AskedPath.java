@@ -10,7 +10,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.ioctl.Asker;
+import org.scoutfs.ioctl.Asker;
 
 /** A path from the asker's directory, as far as the asker could follow it in a state. Immutable. */
 final class AskedPath implements PathHistory.View {

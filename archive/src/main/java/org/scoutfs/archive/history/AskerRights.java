@@ -9,7 +9,7 @@ import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.xattr.Acls;
 import org.scoutfs.fs.xattr.PosixAcl;
-import org.scoutfs.fuse.ioctl.Asker;
+import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.SimpleCredentials;
 

@@ -26,8 +26,8 @@ import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.fuse.ioctl.Asker;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.ioctl.Asker;
 
 /** The agent's answers to {@link HistoryQuestions}, from the first store whose catalog can be read. All threads. */
 public final class HistoryAnswers {

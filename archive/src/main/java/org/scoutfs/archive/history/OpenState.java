@@ -26,7 +26,7 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
-import org.scoutfs.fuse.ioctl.Asker;
+import org.scoutfs.ioctl.Asker;
 
 /**
  * A state in which the asker's directory had its present place, with what is worth keeping from one question to the

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.fuse.ioctl.Asker;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostTimer;
+import org.scoutfs.ioctl.Asker;
 
 /**
  * The states that askers have used last. They are closed after a short time, since an open object keeps a tape from

@@ -11,7 +11,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.format.Marks;
 
 /** The SHA-256 that a user has given a file in {@link FileFacts#GIVEN_SUM}. */

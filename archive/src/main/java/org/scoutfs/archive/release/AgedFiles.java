@@ -31,13 +31,13 @@ public final class AgedFiles {
     }
 
     /** A look at all files that is under way. */
-    private final class Look {
+    private final class Scan {
         final PriorityQueue<Due> latestFirst = new PriorityQueue<>((a, b) -> Long.signum(b.nanos() - a.nanos()));
         SeqEntry from = ChangeIndex.START;
         /** Until then no file comes due but those that are remembered. */
         long endNanos;
 
-        Look(long endNanos) {
+        Scan(long endNanos) {
             this.endNanos = endNanos;
         }
 
@@ -59,7 +59,7 @@ public final class AgedFiles {
     private final int room;
     private final PriorityQueue<Due> next = new PriorityQueue<>((a, b) -> Long.signum(a.nanos() - b.nanos()));
     private long allNanos;
-    private @Nullable Look look;
+    private @Nullable Scan scan;
 
     public AgedFiles(Releaser releaser, HostClock clock, long afterSeconds, int room) {
         this.releaser = releaser;
@@ -78,13 +78,13 @@ public final class AgedFiles {
      */
     public boolean release() throws FsException, IOException {
         if (clock.nanoTime() - allNanos < 0) {
-            lookAtNext();
+            checkNext();
             return true;
         }
         releaser.loadUses();
-        Look all = look == null ? new Look(in(afterSeconds)) : look;
+        Scan all = scan == null ? new Scan(in(afterSeconds)) : scan;
         // After a failure it begins again: one file that always fails must not keep those before it online.
-        look = null;
+        scan = null;
         long pauseNanos = in(TURN_SECONDS);
         boolean complete = releaser.walk().releaseEach(all.from, afterSeconds, (file, result) -> {
             all.note(file, result);
@@ -95,12 +95,12 @@ public final class AgedFiles {
             next.addAll(all.latestFirst);
             allNanos = all.endNanos;
         } else {
-            look = all;
+            scan = all;
         }
         return complete;
     }
 
-    private void lookAtNext() throws FsException, IOException {
+    private void checkNext() throws FsException, IOException {
         long now = clock.nanoTime();
         if (!next.isEmpty() && now - next.element().nanos() >= 0) {
             releaser.loadUses();

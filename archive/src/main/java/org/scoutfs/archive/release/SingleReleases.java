@@ -30,7 +30,7 @@ import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 

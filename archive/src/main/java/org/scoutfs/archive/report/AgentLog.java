@@ -8,8 +8,8 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.scoutfs.common.ByteSizes;
-import org.scoutfs.common.progress.LiveLine;
+import org.scoutfs.cli.progress.LiveLine;
+import org.scoutfs.cli.value.ByteSizes;
 
 /**
  * What an agent tells a person: lines {@code [YYYY-MM-DD HH:MM:SS] text}, problems to standard error; counts; on a

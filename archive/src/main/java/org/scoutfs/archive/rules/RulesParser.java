@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.format.PinLimits;
 import org.tomlj.Toml;
 import org.tomlj.TomlParseError;

@@ -24,7 +24,7 @@ import org.scoutfs.archive.stage.RequestedStage.Result;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.ByteSizes;
+import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;

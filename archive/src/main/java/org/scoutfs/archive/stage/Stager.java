@@ -22,7 +22,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.common.Failures;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

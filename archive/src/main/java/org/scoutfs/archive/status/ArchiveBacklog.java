@@ -26,8 +26,8 @@ import org.scoutfs.host.Host;
 
 /**
  * What a store still lacks of its volume: files that have changed since the agent was there, and those that it could
- * not archive. Of more than {@link #LOOKS} of either kind only so many are opened, and the rest is taken to be like
- * them.
+ * not archive. Of more than {@link #MAX_SAMPLES} of either kind only so many are opened, and the rest is taken to be
+ * like them.
  *
  * @param files at most {@link #MOST} and those that could not be archived
  * @param bytes in them
@@ -36,7 +36,7 @@ import org.scoutfs.host.Host;
  * @param more the count has ended before the last changed file
  */
 public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds, boolean more) {
-    static final int LOOKS = 200;
+    static final int MAX_SAMPLES = 200;
     static final int MOST = 100_000;
     private static final int BATCH = 1000;
 
@@ -95,7 +95,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
                 inos.size() >= MOST
-                        || files == 0 && Math.max(inos.size(), position.again().size()) > LOOKS);
+                        || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES);
     }
 
     private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
@@ -145,13 +145,13 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
     private record Part(long files, long bytes, long oldest) {
         /** The first one is always among those that are opened: nobody waits longer. */
         static Part of(Volume volume, List<Long> inos) throws FsException {
-            int step = Math.max(1, (inos.size() + LOOKS - 1) / LOOKS);
-            long looks = 0;
+            int step = Math.max(1, (inos.size() + MAX_SAMPLES - 1) / MAX_SAMPLES);
+            long samples = 0;
             long files = 0;
             long bytes = 0;
             long oldest = Long.MAX_VALUE;
             for (int i = 0; i < inos.size(); i += step) {
-                looks++;
+                samples++;
                 try (VolumeFile file = volume.open(inos.get(i), Volume.Access.READ)) {
                     VolumeFile.State state = file.state();
                     if (state.regular() && state.size() > 0) {
@@ -165,7 +165,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                     }
                 }
             }
-            double share = looks == 0 ? 0 : (double) inos.size() / looks;
+            double share = samples == 0 ? 0 : (double) inos.size() / samples;
             return new Part(Math.round(files * share), Math.round(bytes * share), files == 0 ? 0 : oldest);
         }
     }

@@ -56,11 +56,11 @@ public record ArchiveProgress(
      * @param aboutSeconds when the last one may be there
      */
     public record Cold(long objects, long sinceSeconds, long aboutSeconds) {
-        static @Nullable Cold of(List<Map<String, String>> told, long nowSeconds) {
+        static @Nullable Cold of(List<Map<String, String>> reported, long nowSeconds) {
             long objects = 0;
             long since = Long.MAX_VALUE;
             long about = 0;
-            for (Map<String, String> agent : told) {
+            for (Map<String, String> agent : reported) {
                 long count = number(agent, "cold_objects");
                 if (count > 0 && nowSeconds - seconds(agent) < FRESH_SECONDS) {
                     objects += count;
@@ -104,10 +104,10 @@ public record ArchiveProgress(
     }
 
     public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
-        List<Map<String, String>> told = store.statuses().list().stream()
+        List<Map<String, String>> reported = store.statuses().list().stream()
                 .map(AgentStatuses.Status::values)
                 .toList();
-        Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(told) ? Agent.DONE : Agent.MISSING;
+        Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(reported) ? Agent.DONE : Agent.MISSING;
         VerifyState verification = VerifyState.read(store.storage());
         String unverified = verification == null
                 ? ""
@@ -115,15 +115,15 @@ public record ArchiveProgress(
         ArchiveProgress progress = new ArchiveProgress(
                 store.fsid(),
                 agent,
-                troubles(store, told, clock.wallTime().seconds()),
-                Cold.of(told, clock.wallTime().seconds()),
+                troubles(store, reported, clock.wallTime().seconds()),
+                Cold.of(reported, clock.wallTime().seconds()),
                 verification);
         return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);
     }
 
     /** An agent that cannot write into the store cannot tell either: so a full one is seen here as well. */
     private static Map<ArchiveTrouble, String> troubles(
-            ArchiveStore store, List<Map<String, String>> told, long nowSeconds) throws IOException {
+            ArchiveStore store, List<Map<String, String>> reported, long nowSeconds) throws IOException {
         Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
         if (store.storage().isFull()) {
             found.put(ArchiveTrouble.STORE, "no space is left in it");
@@ -137,7 +137,7 @@ public record ArchiveProgress(
         if (!exposure.isEmpty()) {
             found.put(ArchiveTrouble.EXPOSED, exposure);
         }
-        for (Map<String, String> agent : told) {
+        for (Map<String, String> agent : reported) {
             boolean ends = agent.getOrDefault("once", "").equals("true");
             if (ends || nowSeconds - seconds(agent) < FRESH_SECONDS) {
                 for (ArchiveTrouble trouble : ArchiveTrouble.values()) {
@@ -152,20 +152,20 @@ public record ArchiveProgress(
     }
 
     /** When an agent has told of itself; -1 if it does not say. */
-    private static long seconds(Map<String, String> told) {
-        return number(told, "time");
+    private static long seconds(Map<String, String> reported) {
+        return number(reported, "time");
     }
 
-    private static long number(Map<String, String> told, String name) {
-        String value = told.getOrDefault(name, "");
+    private static long number(Map<String, String> reported, String name) {
+        String value = reported.getOrDefault(name, "");
         return value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
     }
 
     /** Whether the last agent that archived was run with {@code --once}. */
-    private static boolean endsByItself(List<Map<String, String>> told) {
+    private static boolean endsByItself(List<Map<String, String>> reported) {
         long last = -1;
         boolean once = false;
-        for (Map<String, String> agent : told) {
+        for (Map<String, String> agent : reported) {
             if (agent.getOrDefault("archives", "").equals("true") && seconds(agent) > last) {
                 last = seconds(agent);
                 once = agent.getOrDefault("once", "").equals("true");

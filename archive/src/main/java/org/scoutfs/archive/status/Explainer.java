@@ -12,8 +12,8 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.ioctl.Asker;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.ioctl.Asker;
 
 /** Answers {@code scoutfs archive explain} with an {@link Explanation} of the file on which it is asked. */
 public final class Explainer implements Answerer {

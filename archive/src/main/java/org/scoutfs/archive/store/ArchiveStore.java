@@ -14,7 +14,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**

@@ -26,7 +26,7 @@ public final class PackWriter implements AutoCloseable {
     /** An index that is larger than that of a usual pack is read with a second request. */
     private static final int FULL_OBJECTS = 16_000;
 
-    static final long MOST_BYTES = FULL_BYTES + 2L * FILE_BYTES + (long) FULL_OBJECTS * PackIndex.ENTRY_BYTES;
+    static final long MAX_BYTES = FULL_BYTES + 2L * FILE_BYTES + (long) FULL_OBJECTS * PackIndex.ENTRY_BYTES;
 
     private final ObjectStorage storage;
     private final String name;
@@ -37,7 +37,7 @@ public final class PackWriter implements AutoCloseable {
     PackWriter(ObjectStorage storage, String name) throws IOException {
         this.storage = storage;
         this.name = name;
-        this.upload = storage.create(name, MOST_BYTES);
+        this.upload = storage.create(name, MAX_BYTES);
     }
 
     /**

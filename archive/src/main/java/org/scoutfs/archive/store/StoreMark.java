@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 
 /**
  * What the file {@code store} says, one line. A version that is not known is refused, also by an agent that runs
@@ -44,7 +44,7 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
     static final int CURRENT = 4;
 
     /** Of drills, mostly forgotten ones. */
-    static final int MOST_READERS = 16;
+    static final int MAX_READERS = 16;
 
     static final String NAME = "store";
 
@@ -87,7 +87,7 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
         all.remove(reader);
         all.add(reader);
         return new StoreMark(
-                version, id, fsid, all.subList(Math.max(0, all.size() - MOST_READERS), all.size()), packs, contents);
+                version, id, fsid, all.subList(Math.max(0, all.size() - MAX_READERS), all.size()), packs, contents);
     }
 
     /** An empty object among the contents, by which their place is recognised without reading anything. */

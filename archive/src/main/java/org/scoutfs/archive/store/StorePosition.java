@@ -5,7 +5,7 @@ import java.util.NoSuchElementException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 
 /**
  * How far the change index was followed: everything up to this entry is archived, has changed since, is gone, is among

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.common.output.Amounts;
+import org.scoutfs.cli.output.Amounts;
 
 /**
  * How far scheduled verification of a store is: the object {@code verification}, lines of a name and its value. A

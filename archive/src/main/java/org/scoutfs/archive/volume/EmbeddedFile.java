@@ -14,7 +14,7 @@ import org.scoutfs.vfs.Vfs;
 
 /** An inode of an {@link EmbeddedVolume}. */
 final class EmbeddedFile implements VolumeFile {
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     /** Also what was allocated beyond the end of the file. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
@@ -52,7 +52,7 @@ final class EmbeddedFile implements VolumeFile {
             return Attempt.to("read the file", () -> vfs.read(file, offset, to));
         }
         // then another thread may read the device, which cannot use memory of this one alone
-        MemorySegment bytes = MemorySegment.ofArray(new byte[(int) Math.min(to.byteSize(), MOST_BYTES)]);
+        MemorySegment bytes = MemorySegment.ofArray(new byte[(int) Math.min(to.byteSize(), MAX_BYTES)]);
         int count = Attempt.to("read the file", () -> vfs.read(file, offset, bytes));
         MemorySegment.copy(bytes, 0, to, 0, count);
         return count;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.StagedFile;
-import org.scoutfs.common.mounts.VolumeUsage;
+import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

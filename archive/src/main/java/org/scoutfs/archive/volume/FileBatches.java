@@ -14,7 +14,7 @@ import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
-import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;

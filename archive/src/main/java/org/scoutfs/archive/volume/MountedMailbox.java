@@ -4,9 +4,9 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.ioctl.MailboxStep;
+import org.scoutfs.ioctl.MailboxStep;
 
 /** The mailbox of a {@link MountedVolume}. */
 final class MountedMailbox implements AgentMailbox {

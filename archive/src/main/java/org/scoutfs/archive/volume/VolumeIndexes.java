@@ -3,7 +3,7 @@ package org.scoutfs.archive.volume;
 import java.util.List;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.common.ioctl.FileCalls;
+import org.scoutfs.cli.ioctl.FileCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;

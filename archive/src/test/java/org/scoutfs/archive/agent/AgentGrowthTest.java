@@ -15,7 +15,7 @@ import org.scoutfs.computed.Operation;
 class AgentGrowthTest {
     @Test
     void itsFirstMinuteAmongATrillionFilesCostsAtMostTwiceThatAmongAMillion(@TempDir Path stores) throws Exception {
-        assertAtMostTwice(new AgentMinute(stores).operation(), Namespace.MOST_FILES);
+        assertAtMostTwice(new AgentMinute(stores).operation(), Namespace.MAX_FILES);
     }
 
     @Test

@@ -97,43 +97,43 @@ class CatalogFaultsTest {
         clock.seconds += 2 * Retention.DAY;
         clock.prune(catalog, Long.MAX_VALUE, false);
         Random random = new Random(SEED);
-        int told = 0;
+        int reported = 0;
         for (String name : List.copyOf(storage.objects.keySet())) {
             byte[] sound = storage.objects.get(name);
             for (int i = 0; i < 60; i++) {
                 byte[] damaged = sound.clone();
                 damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
-                told += checkDamaged(
+                reported += checkDamaged(
                         catalog, storage, name, i < 50 ? damaged : Arrays.copyOf(sound, i % 10 * sound.length / 10));
             }
             storage.objects.remove(name);
-            told += name.startsWith(Segment.FOLDER) ? readAll(catalog, name) : 0;
+            reported += name.startsWith(Segment.FOLDER) ? readAll(catalog, name) : 0;
             storage.objects.put(name, sound);
         }
-        assertThat(told).isGreaterThan(60);
+        assertThat(reported).isGreaterThan(60);
         checkAll(catalog);
     }
 
     private int checkDamaged(Catalog catalog, MemoryStorage storage, String name, byte[] damaged)
             throws FsException, IOException {
         storage.objects.put(name, damaged);
-        int told = readAll(catalog, name);
-        assertThat(told).as(name).isPositive();
-        return told;
+        int reported = readAll(catalog, name);
+        assertThat(reported).as(name).isPositive();
+        return reported;
     }
 
     /** How many states say that an object is damaged; all others are right. */
     private int readAll(Catalog catalog, String damaged) throws FsException, IOException {
-        int told = 0;
+        int reported = 0;
         for (CatalogState state : catalog.states()) {
             try {
                 assertThat(ModelVolume.read(catalog.source(state))).isEqualTo(expectedBySeq.get(state.seq()));
             } catch (DamagedObjectException e) {
                 assertThat(e).hasMessageContaining(damaged).hasMessageContaining("memory");
-                told++;
+                reported++;
             }
         }
-        return told;
+        return reported;
     }
 
     @Test

@@ -36,9 +36,9 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
-import org.scoutfs.fuse.ioctl.Asker;
-import org.scoutfs.fuse.ioctl.Asker.MountPoint;
 import org.scoutfs.host.Host;
+import org.scoutfs.ioctl.Asker;
+import org.scoutfs.ioctl.Asker.MountPoint;
 import org.scoutfs.libc.NameText;
 
 /** What several users learn of written states. They ask on /home, which all may list. */

@@ -71,7 +71,7 @@ class ArchiveBacklogTest {
 
     @Test
     void ofManySomeAreOpened() throws Exception {
-        int count = 5 * ArchiveBacklog.LOOKS + 1;
+        int count = 5 * ArchiveBacklog.MAX_SAMPLES + 1;
         for (int i = 0; i < count; i++) {
             f.volume.create(bytes(1, 10));
         }
@@ -80,7 +80,7 @@ class ArchiveBacklogTest {
 
         assertThat(backlog().files()).isEqualTo(count);
         assertThat(backlog().bytes()).isEqualTo(10L * count);
-        assertThat(opened[0]).isLessThanOrEqualTo(2 * ArchiveBacklog.LOOKS);
+        assertThat(opened[0]).isLessThanOrEqualTo(2 * ArchiveBacklog.MAX_SAMPLES);
     }
 
     @Test

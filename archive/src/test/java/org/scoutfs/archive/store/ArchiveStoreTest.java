@@ -271,12 +271,12 @@ class ArchiveStoreTest {
     @Test
     void isLentToTheLatestDrillsOnly() throws IOException {
         ArchiveStore agent = open();
-        for (int drill = 1; drill <= StoreMark.MOST_READERS + 1; drill++) {
+        for (int drill = 1; drill <= StoreMark.MAX_READERS + 1; drill++) {
             open().lendTo(drill);
         }
         assertThat(open().isReadBy(1)).isFalse();
         assertThat(open().isReadBy(2)).isTrue();
-        assertThat(open().isReadBy(StoreMark.MOST_READERS + 1)).isTrue();
+        assertThat(open().isReadBy(StoreMark.MAX_READERS + 1)).isTrue();
         assertThat(agent.fsid()).isEqualTo(open().fsid());
     }
 

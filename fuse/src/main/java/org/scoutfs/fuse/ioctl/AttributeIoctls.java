@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
 import org.scoutfs.fs.Attributes;
+import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.AttrX;
 

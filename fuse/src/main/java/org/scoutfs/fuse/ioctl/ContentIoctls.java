@@ -4,6 +4,7 @@ import java.util.List;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;

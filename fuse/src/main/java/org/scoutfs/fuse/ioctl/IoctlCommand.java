@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.CallerThread;
+import org.scoutfs.ioctl.IoctlNumbers;
 
 /** The commands, by the numbers of {@link IoctlNumbers}, and who executes each. */
 public enum IoctlCommand {

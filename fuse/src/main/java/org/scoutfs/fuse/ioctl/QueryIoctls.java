@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.ArchiveQueries.InoPath;
 import org.scoutfs.vfs.ArchiveQueries.ReferringEntry;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntries;

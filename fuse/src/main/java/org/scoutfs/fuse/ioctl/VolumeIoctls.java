@@ -5,6 +5,7 @@ import java.util.List;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.VolumeDetails.AllocEntry;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 

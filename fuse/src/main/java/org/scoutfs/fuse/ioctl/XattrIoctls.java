@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.ArchiveQueries.HiddenNames;
 import org.scoutfs.vfs.ArchiveQueries.SearchResult;
 import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;

@@ -1,8 +1,8 @@
 /**
- * The private ioctls (spec/interfaces/ioctls.md): which command numbers there are, their structures, and what each asks
- * of {@link org.scoutfs.vfs.ArchiveFiles} and {@link org.scoutfs.vfs.ArchiveQueries}, where its checks are made. Here
- * are only those that come before: how the descriptor was opened, privileges that are looked at before the caller's
- * memory is.
+ * The private ioctls (spec/interfaces/ioctls.md): with the numbers and structures of {@link org.scoutfs.ioctl}: what
+ * each asks of {@link org.scoutfs.vfs.ArchiveFiles} and {@link org.scoutfs.vfs.ArchiveQueries}, where its checks are
+ * made. Here are only those that come before: how the descriptor was opened, privileges that are looked at before the
+ * caller's memory is.
  *
  * <p>Nothing here knows how an ioctl has come: {@link org.scoutfs.fuse.ioctl.IoctlCall} is what one sees of its caller.
  * Structures are little-endian; their tables stand at the methods that take them apart, as {@code name@offset}, eight

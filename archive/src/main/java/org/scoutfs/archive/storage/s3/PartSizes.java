@@ -5,7 +5,7 @@ import org.scoutfs.archive.storage.RejectedObjectException;
 
 /** In what parts objects are sent. The same for the same expected length, so that another process can go on. */
 final class PartSizes {
-    static final int MOST_PARTS = 10_000;
+    static final int MAX_PARTS = 10_000;
 
     /** Amazon takes 48.8 TiB, in parts of 5 GiB. A part is kept in memory: 525 MiB at this limit. */
     static final long LONGEST_OBJECT = 5L << 40;
@@ -23,7 +23,7 @@ final class PartSizes {
                     + " bytes, and ScoutFS writes at most 5 TiB into one object of a bucket:"
                     + " split the file, or use a directory as the store");
         }
-        long least = Math.ceilDiv(expectedBytes, MOST_PARTS);
+        long least = Math.ceilDiv(expectedBytes, MAX_PARTS);
         return Math.toIntExact(Math.max(USUAL, Math.ceilDiv(least, STEP) * STEP));
     }
 }

@@ -86,7 +86,7 @@ final class S3Clients {
 
     private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
         URI endpoint = endpoint();
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().socketTimeout(environment.patience());
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().socketTimeout(environment.timeout());
         if (settings.caBundle() != null) {
             http.tlsTrustManagersProvider(TrustedCertificates.with(Path.of(settings.caBundle())));
         }

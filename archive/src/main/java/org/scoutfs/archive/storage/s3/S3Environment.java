@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.common.ProcessText;
+import org.scoutfs.cli.system.ProcessText;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
@@ -20,10 +20,10 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
  * @param variables of the process
  * @param home has the folder {@code .aws}
  * @param role of this machine or container; asked only if nothing else has credentials, or names a region
- * @param patience how long a server may be silent
+ * @param timeout how long a server may be silent
  */
-record S3Environment(Variables variables, Path home, Role role, Duration patience) {
-    private static final Duration USUAL_PATIENCE = Duration.ofSeconds(60);
+record S3Environment(Variables variables, Path home, Role role, Duration timeout) {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     @FunctionalInterface
     interface Variables {
@@ -40,7 +40,7 @@ record S3Environment(Variables variables, Path home, Role role, Duration patienc
 
     static S3Environment ofProcess() {
         return new S3Environment(
-                ProcessText::environment, Path.of(System.getProperty("user.home")), new MachineRole(), USUAL_PATIENCE);
+                ProcessText::environment, Path.of(System.getProperty("user.home")), new MachineRole(), DEFAULT_TIMEOUT);
     }
 
     private static final class MachineRole implements Role {

@@ -33,7 +33,7 @@ final class S3Locks {
     /** The same in all releases: their agents may share a store. */
     static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Longer than a small write takes. */
     private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -90,7 +90,7 @@ final class S3Locks {
     }
 
     boolean isLocked(String name) throws IOException {
-        Found found = look(name);
+        Found found = inspect(name);
         return found != null && !found.isFree() && found.seemsAlive();
     }
 
@@ -101,7 +101,7 @@ final class S3Locks {
     @Nullable
     S3Lease tryLock(String name) throws IOException {
         long asked = clock.nanoTime();
-        Found found = look(name);
+        Found found = inspect(name);
         if (found != null && !found.isFree() && !isOwnAndLost(name, found) && !isDead(name, found, asked)) {
             return null;
         }
@@ -133,7 +133,7 @@ final class S3Locks {
     }
 
     @Nullable
-    private Found look(String name) throws IOException {
+    private Found inspect(String name) throws IOException {
         try {
             S3Bucket.Contents contents = bucket.get(name);
             return new Found(LockText.parse(contents.bytes()), contents);
@@ -148,8 +148,8 @@ final class S3Locks {
     private boolean standsStill(String name, Found first) throws IOException {
         long begin = clock.nanoTime();
         while (clock.nanoTime() - begin < DEAD_NANOS) {
-            sleep(LOOK_NANOS);
-            Found now = look(name);
+            sleep(POLL_NANOS);
+            Found now = inspect(name);
             if (now == null || !now.etag().equals(first.etag())) {
                 return false;
             }
@@ -163,7 +163,7 @@ final class S3Locks {
             return true;
         }
         sleep(SETTLING_NANOS);
-        Found now = look(name);
+        Found now = inspect(name);
         return now != null && now.text.equals(mine);
     }
 
@@ -189,7 +189,7 @@ final class S3Locks {
         if (checksConditions) {
             return replace(name, text, before);
         }
-        Found now = look(name);
+        Found now = inspect(name);
         return now != null && now.text.holder().equals(holder) ? replace(name, text, now.etag()) : null;
     }
 
@@ -204,7 +204,7 @@ final class S3Locks {
         if (etag != null) {
             return etag;
         }
-        Found now = look(name);
+        Found now = inspect(name);
         if (now != null && now.etag().equals(before)) {
             // It is as before all the same: this server wants the other spelling.
             boolean quotes = !wantsQuotes;

@@ -36,7 +36,7 @@ final class S3Parts {
     /** Sends the next part, unless the server has the same. */
     void send(byte[] part, int length) throws IOException {
         int number = sent.size() + 1;
-        if (number > PartSizes.MOST_PARTS) {
+        if (number > PartSizes.MAX_PARTS) {
             throw new RejectedObjectException("object " + name + " is longer than was said when it was begun");
         }
         Md5 digest = Md5.of(part, length);

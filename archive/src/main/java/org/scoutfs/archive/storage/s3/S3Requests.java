@@ -14,7 +14,7 @@ import software.amazon.awssdk.core.exception.SdkException;
  * as long as the server asks for.
  */
 final class S3Requests {
-    private static final int MOST_TRIES = 9;
+    private static final int MAX_TRIES = 9;
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -39,7 +39,7 @@ final class S3Requests {
     }
 
     S3Requests(S3Reasons reasons, HostClock clock, HostRandom random) {
-        this(reasons, clock, random, MOST_TRIES, LIMIT_NANOS);
+        this(reasons, clock, random, MAX_TRIES, LIMIT_NANOS);
     }
 
     private S3Requests(S3Reasons reasons, HostClock clock, HostRandom random, int mostTries, long limitNanos) {

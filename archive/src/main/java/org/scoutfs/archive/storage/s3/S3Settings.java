@@ -42,7 +42,7 @@ record S3Settings(
             List.of(ENDPOINT, PATH_STYLE, REGION, PROFILE, CA_BUNDLE, STORAGE_CLASS, RESTORE_DAYS, RESTORE_TIER);
 
     private static final int USUAL_DAYS = 7;
-    private static final int MOST_DAYS = 36_500;
+    private static final int MAX_DAYS = 36_500;
     private static final List<String> TIERS = List.of("Expedited", "Standard", "Bulk");
 
     /** @throws IllegalArgumentException in words for the user */
@@ -101,11 +101,11 @@ record S3Settings(
         }
         if (text.matches("[0-9]{1,5}")) {
             int days = Integer.parseInt(text);
-            if (days >= 1 && days <= MOST_DAYS) {
+            if (days >= 1 && days <= MAX_DAYS) {
                 return days;
             }
         }
-        throw new IllegalArgumentException(RESTORE_DAYS + " is '" + text + "', and not 1 to " + MOST_DAYS);
+        throw new IllegalArgumentException(RESTORE_DAYS + " is '" + text + "', and not 1 to " + MAX_DAYS);
     }
 
     private static String tier(String text) {

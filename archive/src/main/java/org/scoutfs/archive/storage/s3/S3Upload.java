@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * the end.
  */
 final class S3Upload implements ObjectStorage.Upload {
-    private static final int LEAST_BUFFER = 64 << 10;
+    private static final int MIN_BUFFER = 64 << 10;
 
     private final S3Bucket bucket;
     private final String name;
@@ -39,7 +39,7 @@ final class S3Upload implements ObjectStorage.Upload {
         this.storageClass = storageClass;
         this.unfinished = unfinished;
         this.partBytes = PartSizes.of(name, expectedBytes);
-        this.part = new byte[Math.clamp(expectedBytes, LEAST_BUFFER, partBytes)];
+        this.part = new byte[Math.clamp(expectedBytes, MIN_BUFFER, partBytes)];
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.scoutfs.common.PastedText;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.profiles.ProfileFile;
 

@@ -26,12 +26,12 @@ final class UnfinishedUploads {
     /** By the server's clock. */
     private static final Duration QUIET = Duration.ofDays(1);
 
-    private static final long LOOK_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final S3Bucket bucket;
     private final HostClock clock;
     private final Set<String> own = ConcurrentHashMap.newKeySet();
-    private long nextLookNanos;
+    private long nextPollNanos;
 
     /** @param serverTime when it was listed; null if the server does not say */
     private record Found(
@@ -40,7 +40,7 @@ final class UnfinishedUploads {
     UnfinishedUploads(S3Bucket bucket, HostClock clock) {
         this.bucket = bucket;
         this.clock = clock;
-        nextLookNanos = clock.nanoTime();
+        nextPollNanos = clock.nanoTime();
     }
 
     /** The last unfinished upload of an object, or a new one. */
@@ -72,7 +72,7 @@ final class UnfinishedUploads {
 
     /** @return bytes that were freed */
     synchronized long removeQuiet() throws IOException {
-        if (clock.nanoTime() - nextLookNanos < 0) {
+        if (clock.nanoTime() - nextPollNanos < 0) {
             return 0;
         }
         long freed = 0;
@@ -88,7 +88,7 @@ final class UnfinishedUploads {
                 freed += parts.stream().mapToLong(Part::size).sum();
             }
         }
-        nextLookNanos = clock.nanoTime() + LOOK_NANOS;
+        nextPollNanos = clock.nanoTime() + POLL_NANOS;
         return freed;
     }
 

@@ -137,7 +137,7 @@ class S3FaultsTest extends S3Fixture {
     @Test
     void aSilentServerIsAskedAgain() throws IOException {
         CountDownLatch end = new CountDownLatch(1);
-        try (ObjectStorage storage = client.patience(Duration.ofMillis(500)).open(store)) {
+        try (ObjectStorage storage = client.timeout(Duration.ofMillis(500)).open(store)) {
             faulty.answer(1, "PUT", "/p/a", request -> {
                 awaitEnd(end);
                 return null;

@@ -152,7 +152,7 @@ class S3UploadsTest extends S3Fixture {
             long size = PartSizes.of("a", length);
             assertThat(Math.ceilDiv(length, size))
                     .as("seed %d, length %d", seed, length)
-                    .isLessThanOrEqualTo(PartSizes.MOST_PARTS);
+                    .isLessThanOrEqualTo(PartSizes.MAX_PARTS);
         }
         assertThat(PartSizes.of("a", PartSizes.LONGEST_OBJECT)).isLessThan(530 * MIB);
         assertThatThrownBy(() -> PartSizes.of("a", PartSizes.LONGEST_OBJECT + 1))

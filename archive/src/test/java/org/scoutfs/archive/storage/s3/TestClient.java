@@ -16,11 +16,11 @@ import software.amazon.awssdk.core.exception.SdkClientException;
  * asks for one.
  */
 public final class TestClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Map<String, String> variables;
     private final HostClock clock;
-    private Duration patience = PATIENCE;
+    private Duration timeout = TIMEOUT;
     private long processes = 1;
 
     /** For which pauses take no time. */
@@ -47,14 +47,14 @@ public final class TestClient {
         return with("AWS_ENDPOINT_URL", endpoint.toString());
     }
 
-    TestClient patience(Duration newPatience) {
-        patience = newPatience;
+    TestClient timeout(Duration newTimeout) {
+        timeout = newTimeout;
         return this;
     }
 
     /** Each is another process. */
     public S3Storage open(String store) throws IOException {
-        S3Environment environment = new S3Environment(variables::get, Path.of("/nonexistent"), new NoRole(), patience);
+        S3Environment environment = new S3Environment(variables::get, Path.of("/nonexistent"), new NoRole(), timeout);
         return S3Storage.open(store, new S3Options(), environment, clock, new Random(processes++)::nextLong);
     }
 

@@ -1,0 +1,141 @@
+package org.scoutfs.cli.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import org.scoutfs.cli.value.BadValue;
+import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.device.DeviceException;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * How commands fail: one line from the command, then {@code scoutfs: COMMAND failed: TEXT (ERRNO)}, exit code 1; a
+ * mistake in the call exits with 64 (spec/interfaces/commands.md). A stack trace is shown only if SCOUTFS_DEBUG is set.
+ */
+public final class Failures {
+    /** A command failed; also an unknown command. */
+    public static final int FAILED = 1;
+
+    /** The call was wrong. */
+    public static final int USAGE = 64;
+
+    private static final int COLUMNS = 79;
+
+    private Failures() {}
+
+    public static int usage(ParameterException e, String[] args) {
+        CommandLine line = e.getCommandLine();
+        PrintWriter err = line.getErr();
+        String name = name(line);
+        if (line.getParent() == null) {
+            if (e instanceof UnmatchedArgumentException unmatched
+                    && !unmatched.getUnmatched().isEmpty()) {
+                err.println(PastedText.explained("scoutfs: unrecognized command: '"
+                        + EmptyWords.given(unmatched.getUnmatched().getFirst()) + "'"));
+                line.usage(err);
+            } else if (!String.valueOf(e.getMessage()).isEmpty()) {
+                err.println("scoutfs: " + EmptyWords.given(String.valueOf(e.getMessage())));
+            }
+            return FAILED;
+        }
+        err.println(PastedText.explained(EmptyWords.given(reason(e, name))));
+        err.println(wrapped("Try `" + name + " --help' or `" + name + " --usage' for more information."));
+        return USAGE;
+    }
+
+    /**
+     * A value that cannot be read has a line of its own, as the reference's commands print it, before the line of the
+     * command.
+     */
+    private static String reason(ParameterException e, String name) {
+        if (e.getCause() instanceof TypeConversionException value && e.getArgSpec() != null) {
+            ArgSpec argument = e.getArgSpec();
+            String which = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+            String expected = value instanceof BadValue bad ? ", expected " + bad.expected() : "";
+            return value.getMessage() + "\n" + name + ": invalid value for " + which + expected;
+        }
+        String advice = Advice.of(e);
+        return name + ": " + e.getMessage() + (advice.isEmpty() ? "" : "\n" + name + ": " + advice);
+    }
+
+    /**
+     * As it is typed after {@code scoutfs}: of a command within a command, such as {@code quorum status}, both words.
+     */
+    static String name(CommandLine line) {
+        CommandLine parent = line.getParent();
+        return parent == null || parent.getParent() == null
+                ? line.getCommandName()
+                : name(parent) + " " + line.getCommandName();
+    }
+
+    /** Broken at a blank if it does not fit {@link #COLUMNS}. */
+    static String wrapped(String text) {
+        int end = text.length() < COLUMNS ? -1 : text.lastIndexOf(' ', COLUMNS);
+        return end < 0 ? text : text.substring(0, end) + "\n" + text.substring(end + 1);
+    }
+
+    public static int failed(Exception e, CommandLine line, ParseResult parsed) {
+        PrintWriter err = line.getErr();
+        Errno errno = errno(e);
+        String text = e.getMessage();
+        if (text != null && !text.isEmpty() && !text.equals(errno.text())) {
+            err.println(isAboutNames(errno) ? PastedText.explained(text) : text);
+        }
+        String advice = Advice.of(e);
+        if (!advice.isEmpty()) {
+            err.println(name(line) + ": " + advice);
+        }
+        err.println("scoutfs: " + name(line) + " failed: " + text(errno));
+        if (System.getenv("SCOUTFS_DEBUG") != null) {
+            e.printStackTrace(err);
+        }
+        return line.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    /** Whether it may come from a name or value that is not what it looks like. */
+    private static boolean isAboutNames(Errno errno) {
+        return switch (errno) {
+            case ENOENT, ENOTDIR, EINVAL, ENODATA -> true;
+            default -> false;
+        };
+    }
+
+    /** One line for a failure: what it says, and behind that the errno's text unless it is in there already. */
+    public static String line(FsException e) {
+        Errno errno = e.errno();
+        String text = String.valueOf(e.getMessage());
+        String whole = text.contains(errno.text()) ? text : text + " [" + text(errno) + "]";
+        return isAboutNames(errno) ? PastedText.explained(whole) : whole;
+    }
+
+    /** {@code TEXT (NUMBER)}. */
+    public static String text(Errno errno) {
+        return errno.text() + " (" + errno.number() + ")";
+    }
+
+    /** The errno that an exception stands for. */
+    public static Errno errno(Exception e) {
+        return switch (e) {
+            case FsException fs -> fs.errno();
+            case DeviceException device -> device.errno();
+            case NoSuchFileException _ -> Errno.ENOENT;
+            case NotDirectoryException _ -> Errno.ENOTDIR;
+            case AccessDeniedException _ -> Errno.EACCES;
+            case FileAlreadyExistsException _ -> Errno.EEXIST;
+            case IOException _ -> Errno.EIO;
+            case InterruptedException _ -> Errno.EINTR;
+            default -> Errno.EIO;
+        };
+    }
+}

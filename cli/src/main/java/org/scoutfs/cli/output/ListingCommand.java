@@ -1,0 +1,37 @@
+package org.scoutfs.cli.output;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.error.FsException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** A command that lists or shows: it says which records, the options say in which form. */
+@Command
+public abstract class ListingCommand extends CommandWithHelp implements Callable<Integer> {
+    @Option(
+            names = "--json",
+            description =
+                    "Print one JSON object a line instead, with all fields, whole numbers, and names as they are.")
+    private boolean json;
+
+    /** Gives all rows to {@code out} as they come: there may be more than fit into memory. */
+    protected abstract void list(Output out) throws FsException, IOException;
+
+    /** Tells a person something beside the records. */
+    protected final void remark(String text) {
+        err().println(commandLine().getCommandName() + ": " + text);
+    }
+
+    @Override
+    public final Integer call() throws FsException, IOException {
+        Output out = Output.of(out(), json);
+        try {
+            list(out);
+        } finally {
+            out.end();
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,40 @@
+package org.scoutfs.cli.progress;
+
+import java.io.PrintWriter;
+
+/** A line that is rewritten in place on a terminal; elsewhere each text is a line of its own. Not thread-safe. */
+public final class LiveLine {
+    private static final String CLEAR = "\r\033[K";
+
+    private final PrintWriter out;
+    private final boolean terminal;
+
+    public LiveLine(PrintWriter out, boolean terminal) {
+        this.out = out;
+        this.terminal = terminal;
+    }
+
+    /** Puts a text in the place of the last one. */
+    public void show(String text) {
+        if (terminal) {
+            out.print("\r" + text + "\033[K");
+        } else {
+            out.println(text);
+        }
+        out.flush();
+    }
+
+    /** Prints a line that stays, in the place of the one that does not. */
+    public void println(String text) {
+        out.println((terminal ? CLEAR : "") + text);
+        out.flush();
+    }
+
+    /** Takes the text away. */
+    public void clear() {
+        if (terminal) {
+            out.print(CLEAR);
+            out.flush();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package org.scoutfs.cli.value;
+
+import java.util.Locale;
+import java.util.function.LongPredicate;
+import picocli.CommandLine.ITypeConverter;
+
+/** Numbers and sizes as the reference's commands take and show them (spec/interfaces/commands.md). */
+public final class ByteSizes {
+    private static final String SUFFIXES = "KMGTP";
+    private static final String UNITS = "KMGTPE";
+
+    private ByteSizes() {}
+
+    /** A u64 in C notation with an optional suffix K M G T P. */
+    public static final class SizeConverter implements ITypeConverter<Long> {
+        private static final String EXPECTED =
+                "a number of bytes such as 4096, 0x1000 or 4K; K, M, G, T, P are powers of 1024";
+
+        @Override
+        public Long convert(String text) {
+            CNumber number = CNumber.parse(PastedText.strip(text));
+            if (number == null) {
+                throw invalid(text, EXPECTED);
+            }
+            String suffix = number.rest().toUpperCase(Locale.ROOT);
+            int at = suffix.length() == 1 ? SUFFIXES.indexOf(suffix) : -1;
+            if (at < 0 && !suffix.isEmpty()) {
+                throw new BadValue("unknown suffix: '" + text + "'", EXPECTED);
+            }
+            int shift = 10 * (at + 1);
+            if (shift > 0 && number.value() >>> (64 - shift) != 0) {
+                throw new BadValue("size too big: '" + text + "'", "less than 2^64 bytes");
+            }
+            return number.value() << shift;
+        }
+    }
+
+    /** A u64 in C notation; a leading minus wraps. */
+    public static class NumberConverter implements ITypeConverter<Long> {
+        private final String expected;
+        private final LongPredicate right;
+        private final String refusal;
+
+        public NumberConverter() {
+            this("a whole number such as 10 or 0xa, less than 2^64", number -> true, "");
+        }
+
+        /**
+         * Takes some numbers only.
+         *
+         * @param expected what the number stands for, for who gives something else
+         * @param refusal the line for a number that is not right, with %s for its text
+         */
+        protected NumberConverter(String expected, LongPredicate right, String refusal) {
+            this.expected = expected;
+            this.right = right;
+            this.refusal = refusal;
+        }
+
+        @Override
+        public final Long convert(String text) {
+            CNumber number = CNumber.parse(PastedText.strip(text));
+            if (number == null || !number.rest().isEmpty()) {
+                throw invalid(text, expected);
+            }
+            if (!right.test(number.value())) {
+                throw new BadValue(refusal.formatted(text), expected);
+            }
+            return number.value();
+        }
+    }
+
+    /** The same for numbers that are kept in an {@code int}. */
+    public static final class IntConverter implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            long value = new NumberConverter().convert(text);
+            if (value != (int) value) {
+                throw invalid(text, "a whole number such as 10, not so large");
+            }
+            return (int) value;
+        }
+    }
+
+    private static BadValue invalid(String text, String expected) {
+        return new BadValue("invalid 64bit value: '" + text + "'", expected);
+    }
+
+    /** As the reference's commands show it: two decimals and a unit of 1024, {@code 64.00GB}. */
+    public static String human(long bytes) {
+        return human(bytes, "", "B");
+    }
+
+    /** As everything else shows it: {@code 64.00 GiB}. */
+    public static String humanSpaced(long bytes) {
+        return human(bytes, " ", "iB");
+    }
+
+    private static String human(long bytes, String blank, String byteUnit) {
+        double value = bytes < 0 ? 0x1p64 + bytes : bytes;
+        int unit = 0;
+        while (value >= 1024 && unit < UNITS.length()) {
+            value /= 1024;
+            unit++;
+        }
+        String name = unit == 0 ? "B" : UNITS.charAt(unit - 1) + byteUnit;
+        return String.format(Locale.ROOT, "%.2f%s%s", value, blank, name);
+    }
+}

@@ -1,0 +1,78 @@
+package org.scoutfs.cli.value;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+
+/**
+ * Spans of time in options, as seconds: {@code 90}, {@code 15m}, {@code 2w}, {@code 1h30m}, {@code 90 days},
+ * {@code 3mo}. A month has 30 days and a year 365. Letter case does not matter, except that {@code 3M} is refused: it
+ * means months to some programs and minutes to others.
+ */
+public class TimeSpan implements ITypeConverter<Long> {
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+
+    /** So many days still fit into a {@code long} as milliseconds. */
+    private static final long MAX_DAYS = 999_999_999;
+
+    private static final Pattern PART = Pattern.compile("\\G(\\d+) *([a-zA-Z]+),? *");
+
+    /** For options that also take seconds as a number in C notation, such as {@code 0x10}. */
+    public static final class OrNumber implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            CNumber number = CNumber.parse(PastedText.strip(text));
+            return number != null && number.rest().isEmpty() ? number.value() : new TimeSpan().convert(text);
+        }
+    }
+
+    @Override
+    public final Long convert(String text) {
+        String span = PastedText.withPlainBlanks(text).strip();
+        BigInteger seconds = span.matches("\\d+") ? new BigInteger(span) : sum(span, text);
+        if (seconds.compareTo(BigInteger.valueOf(MAX_DAYS * DAY)) > 0) {
+            throw new BadValue("span of time is too long: '" + text + "'", "at most " + MAX_DAYS + " days");
+        }
+        return seconds.longValueExact();
+    }
+
+    private static BigInteger sum(String span, String text) {
+        BigInteger seconds = BigInteger.ZERO;
+        int end = 0;
+        for (Matcher part = PART.matcher(span); part.find(); end = part.end()) {
+            String count = part.group(1);
+            if (part.group(2).equals("M")) {
+                throw new BadValue(
+                        "ambiguous span of time: '" + text + "'",
+                        count + "mo for months or " + count + "min for minutes");
+            }
+            seconds = seconds.add(new BigInteger(count).multiply(BigInteger.valueOf(unit(part.group(2), text))));
+        }
+        if (end == 0 || end < span.length()) {
+            throw invalid(text);
+        }
+        return seconds;
+    }
+
+    private static long unit(String name, String text) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case "s", "sec", "secs", "second", "seconds" -> 1;
+            case "m", "min", "mins", "minute", "minutes" -> 60;
+            case "h", "hr", "hrs", "hour", "hours" -> 3600;
+            case "d", "day", "days" -> DAY;
+            case "w", "wk", "wks", "week", "weeks" -> 7 * DAY;
+            case "mo", "month", "months" -> 30 * DAY;
+            case "y", "yr", "yrs", "year", "years" -> 365 * DAY;
+            default -> throw invalid(text);
+        };
+    }
+
+    private static BadValue invalid(String text) {
+        return new BadValue(
+                "invalid span of time: '" + text + "'",
+                "whole numbers with s, m, h, d, w, mo or y, such as 90s, 1h30m, 2w or 3mo");
+    }
+}

@@ -1,0 +1,5 @@
+/** Values as people type and paste them: sizes, numbers, times and spans of time. */
+@NullMarked
+package org.scoutfs.cli.value;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+/**
+ * Numbers and structures of the private ioctls (spec/interfaces/ioctls.md), for both sides: {@code fuse.ioctl} answers
+ * them, {@code cli.ioctl} sends them. Nothing here has state or makes a system call.
+ */
+@NullMarked
+package org.scoutfs.ioctl;
+
+import org.jspecify.annotations.NullMarked;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class ManualPagesTest {
     private static final Path DOCS = Path.of("..", "docs");
-    private static final int MOST_WORDS = 18_000;
+    private static final int MAX_WORDS = 18_000;
     private static final Pattern WORD = Pattern.compile("\\S*[\\p{L}\\p{N}]\\S*");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!\\w+:)([^)#\\s]+)");
 
@@ -51,7 +51,7 @@ class ManualPagesTest {
                     .map(MatchResult::group)
                     .count();
         }
-        assertThat(words).isLessThanOrEqualTo(MOST_WORDS);
+        assertThat(words).isLessThanOrEqualTo(MAX_WORDS);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class TreeWalk implements AutoCloseable {
     private static final int READ_AND_SEARCH = 5;
 
     /** Of a {@link #place}: room for it is kept in every answer. */
-    private static final int MOST_PLACE_BYTES = 256 << 10;
+    private static final int MAX_PLACE_BYTES = 256 << 10;
 
     /** What a visitor made of something. */
     enum Taken {
@@ -295,7 +295,7 @@ final class TreeWalk implements AutoCloseable {
             if (!Modes.isDirectory(found.mode())) {
                 return visitor.file(frame.ino, name, found);
             }
-            if (placeBytes > MOST_PLACE_BYTES) {
+            if (placeBytes > MAX_PLACE_BYTES) {
                 return visitor.failed(name, new FsException(Errno.ENAMETOOLONG));
             }
             Taken taken = visitor.enter(name, found);

@@ -27,7 +27,7 @@ final class CommitReader {
     private static final int READAHEAD_INODES = 16;
 
     /** Inodes whose blocks in log trees are read before the first of them is given. */
-    private static final int MOST_LOADED = 512;
+    private static final int MAX_LOADED = 512;
 
     private final Commit commit;
     private final BlockCache fsCache;
@@ -122,7 +122,7 @@ final class CommitReader {
         }
         // The last ones of a busy volume are those that change all the time. Giving one takes longer than the blocks of
         // the next may last.
-        for (int i = 0; i < count && count <= MOST_LOADED; i++) {
+        for (int i = 0; i < count && count <= MAX_LOADED; i++) {
             items.loadChanges(inos[i]);
         }
         for (int i = 0; i < count; i++) {

@@ -63,7 +63,7 @@ public final class CommittedCatalog implements AutoCloseable {
     private static final int COMMITS = 1000;
 
     /** References that are remembered because their blocks were something else. */
-    private static final int MOST_OUTLIVED = 1 << 12;
+    private static final int MAX_OUTLIVED = 1 << 12;
 
     /**
      * How far the catalog is.
@@ -259,7 +259,7 @@ public final class CommittedCatalog implements AutoCloseable {
         if (last == null || last.why != stale) {
             throw stale;
         }
-        if (outlived.size() >= MOST_OUTLIVED) {
+        if (outlived.size() >= MAX_OUTLIVED) {
             outlived.clear();
         }
         if (!outlived.add(last.ref)) {

@@ -16,7 +16,7 @@ import org.scoutfs.format.Keys;
  */
 final class ReadPlace {
     /** Inodes that are remembered: some 10 MiB. */
-    private static final int MOST_GIVEN = 1 << 17;
+    private static final int MAX_GIVEN = 1 << 17;
 
     /** First index entry that was not followed. */
     private Key next;
@@ -86,7 +86,7 @@ final class ReadPlace {
 
     /** An inode was given for its index entry. */
     void give(long ino, long metaSeq) {
-        if (given.size() < MOST_GIVEN) {
+        if (given.size() < MAX_GIVEN) {
             given.put(ino, metaSeq);
         }
         steps++;

@@ -24,8 +24,8 @@ import org.scoutfs.format.wire.ActivityQuestion;
  */
 final class ActivityReports {
     private static final int KEPT = 4;
-    private static final int MOST_PACKED_BYTES = 1 << 20;
-    private static final int MOST_BYTES = 1 << 22;
+    private static final int MAX_PACKED_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 22;
 
     private record Report(long number, byte[] packed) {}
 
@@ -88,7 +88,7 @@ final class ActivityReports {
         ActivityPart part = question.ask(new ActivityQuestion(rid, 0, 0));
         packed.writeBytes(part.bytes());
         while (packed.size() < part.total()) {
-            if (part.bytes().length == 0 || part.total() > MOST_PACKED_BYTES) {
+            if (part.bytes().length == 0 || part.total() > MAX_PACKED_BYTES) {
                 damaged.increment();
                 throw new FsException(Errno.EIO, "a mount says that its report has " + part.total() + " bytes");
             }
@@ -110,7 +110,7 @@ final class ActivityReports {
 
     private static String unpack(byte[] packed, Counter damaged) throws FsException {
         try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(packed))) {
-            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+            return new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
             damaged.increment();
             throw new FsException(Errno.EIO, "a report of a mount is damaged: " + e.getMessage(), e);

@@ -53,7 +53,7 @@ import org.scoutfs.net.VolumeIdentity;
  */
 public final class ServerClient
         implements LockService, RootsService, LogTreesService, LogMergeService, SrchCompactService, AutoCloseable {
-    private static final long ACTIVITY_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long ACTIVITY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LOCK_LIST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -238,7 +238,7 @@ public final class ServerClient
      * @throws FsException EOPNOTSUPP if the leader cannot ask, ETIMEDOUT or another one if the mount does not answer
      */
     public String activityOf(long rid) throws FsException {
-        return reportOf(rid, Command.ACTIVITY, ACTIVITY_PATIENCE_NANOS);
+        return reportOf(rid, Command.ACTIVITY, ACTIVITY_TIMEOUT_NANOS);
     }
 
     /**
@@ -269,7 +269,7 @@ public final class ServerClient
      */
     public byte[] serverActivity() throws FsException {
         byte[] question = new ActivityQuestion(0, 0, 0).toBytes();
-        return ActivityPart.of(network.call(Command.ACTIVITY, question, ACTIVITY_PATIENCE_NANOS))
+        return ActivityPart.of(network.call(Command.ACTIVITY, question, ACTIVITY_TIMEOUT_NANOS))
                 .bytes();
     }
 

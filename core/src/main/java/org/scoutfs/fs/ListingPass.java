@@ -25,7 +25,7 @@ final class ListingPass {
     static final long NOTHING = 0;
 
     /** Of a reader that takes more than this at once it is believed that it has taken the first half. */
-    private static final int MOST_MOVED = 1 << 16;
+    private static final int MAX_MOVED = 1 << 16;
 
     /** The directory's next position when the pass began. */
     private final long end;
@@ -150,8 +150,8 @@ final class ListingPass {
             add(position, position);
         } else {
             moved.put(position, before);
-            if (moved.size() > MOST_MOVED) {
-                moved.headMap(position - MOST_MOVED / 2).clear();
+            if (moved.size() > MAX_MOVED) {
+                moved.headMap(position - MAX_MOVED / 2).clear();
             }
         }
     }

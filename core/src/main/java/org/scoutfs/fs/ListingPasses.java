@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListingPasses {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MOST_KEPT = 8;
+    private static final int MAX_KEPT = 8;
 
     /** One pass with its readers. */
     private static final class Use {
@@ -63,7 +63,7 @@ final class ListingPasses {
         }
         for (Iterator<Use> all = uses.iterator(); all.hasNext() && left > 0; ) {
             Use use = all.next();
-            if (use.readers == 0 && (left > MOST_KEPT || now - use.leftAt >= KEPT_NANOS || use.pass.isFinished())) {
+            if (use.readers == 0 && (left > MAX_KEPT || now - use.leftAt >= KEPT_NANOS || use.pass.isFinished())) {
                 all.remove();
                 left--;
             }

@@ -21,7 +21,7 @@ import org.scoutfs.lock.ClusterLock;
  */
 final class Readdir {
     /** That are collected at once. */
-    private static final int MOST_ENTRIES = 128;
+    private static final int MAX_ENTRIES = 128;
 
     private static final byte[] DOT = ".".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] DOT_DOT = "..".getBytes(StandardCharsets.US_ASCII);
@@ -94,7 +94,7 @@ final class Readdir {
             if (pass == null) {
                 pass = reader.begin(from, next(dir, group));
             }
-            while (buffer.size() < MOST_ENTRIES) {
+            while (buffer.size() < MAX_ENTRIES) {
                 if (pass.ends(position)) {
                     pass.end(next(dir, group));
                 }
@@ -103,7 +103,7 @@ final class Readdir {
                     break;
                 }
                 long last = pass.last(first);
-                int room = MOST_ENTRIES - buffer.size();
+                int room = MAX_ENTRIES - buffer.size();
                 position = directories.list(dir.ino(), first, last, room, group, buffer) + 1;
             }
             if (buffer.isEmpty()) {

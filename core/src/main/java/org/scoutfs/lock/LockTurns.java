@@ -20,7 +20,7 @@ final class LockTurns {
     private static final int QUIET_PAUSES = 5;
 
     /** The same where a change of hands costs more than that, or a caller is expected who has only looked as yet. */
-    private static final int MOST_QUIET_PAUSES = 50;
+    private static final int MAX_QUIET_PAUSES = 50;
 
     private static final int TIMES_COST = 2;
     /** Times the shortest turn: with fifteen mounts, each has a turn within three seconds. */
@@ -70,13 +70,13 @@ final class LockTurns {
         }
         long begun = lock.firstLeftNanos();
         if (begun == ClusterLock.NEVER) {
-            return quiet < MOST_QUIET_PAUSES;
+            return quiet < MAX_QUIET_PAUSES;
         }
         long cost = begun - granted + givingUpNanos;
         long length = Math.clamp(TIMES_COST * cost, shortest, LONGEST_TURN * shortest);
         // To wait for the next use costs less than half of what it costs to get the lock back for it.
-        long patience = Math.clamp(cost / 2 / PAUSE_NANOS, QUIET_PAUSES, MOST_QUIET_PAUSES);
-        return quiet < patience && now - begun < length;
+        long maxQuiet = Math.clamp(cost / 2 / PAUSE_NANOS, QUIET_PAUSES, MAX_QUIET_PAUSES);
+        return quiet < maxQuiet && now - begun < length;
     }
 
     /** It took so long to give up a lock that was written under. */

@@ -23,7 +23,7 @@ import org.scoutfs.format.wire.StatfsReply;
  */
 final class CommittedState implements RootsService {
     /** A leader that is well answers in less than a millisecond, unless its device is busy. */
-    private static final long PATIENCE_NANOS = 1_000_000_000;
+    private static final long TIMEOUT_NANOS = 1_000_000_000;
 
     private final ServerClient client;
     private final SuperBlockFile superBlocks;
@@ -40,7 +40,7 @@ final class CommittedState implements RootsService {
     @Override
     public Roots getRoots() throws FsException {
         try {
-            return client.getRoots(PATIENCE_NANOS);
+            return client.getRoots(TIMEOUT_NANOS);
         } catch (FsException e) {
             requireLate(e);
             SuperBlock committed = superBlocks.read();
@@ -51,7 +51,7 @@ final class CommittedState implements RootsService {
     /** Space and inodes of the volume. */
     StatfsReply statfs() throws FsException {
         try {
-            return client.statfs(PATIENCE_NANOS);
+            return client.statfs(TIMEOUT_NANOS);
         } catch (FsException e) {
             requireLate(e);
             return statfsFromDevice();

@@ -23,7 +23,7 @@ final class Departure implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("org.scoutfs.mount");
 
     /** An end without trouble takes less. */
-    private static final long PATIENCE_NANOS = 1_500_000_000;
+    private static final long TIMEOUT_NANOS = 1_500_000_000;
 
     /** How far it is. */
     enum Step {
@@ -66,7 +66,7 @@ final class Departure implements AutoCloseable {
     private void watch() {
         try {
             while (true) {
-                host.clock().sleep(PATIENCE_NANOS);
+                host.clock().sleep(TIMEOUT_NANOS);
                 String now = find();
                 if (!now.equals(reason)) {
                     reason = now;

@@ -35,7 +35,7 @@ final class ClientConnector {
     private static final int REFUSALS = 5;
 
     /** After so long without a server the log says why. Most changes of leaders are over by then. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     /** How often it says so again. */
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -292,7 +292,7 @@ final class ClientConnector {
 
     private void missesServer() {
         withoutServerSince = host.clock().nanoTime();
-        nextReportNanos = withoutServerSince + PATIENCE_NANOS;
+        nextReportNanos = withoutServerSince + TIMEOUT_NANOS;
         nextExplanationNanos = withoutServerSince + MISSING_NANOS;
     }
 

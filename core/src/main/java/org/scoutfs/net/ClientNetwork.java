@@ -162,11 +162,11 @@ public final class ClientNetwork implements AutoCloseable {
      */
     public byte[] call(Command command, byte[] payload, long limitNanos) throws FsException {
         Call call = new Call(command);
-        HostTimer patience = host.clock().schedule("net-patience", limitNanos, call::timeUp);
+        HostTimer timeout = host.clock().schedule("net-timeout", limitNanos, call::timeUp);
         try {
             return association.call(call, payload);
         } finally {
-            patience.cancel();
+            timeout.cancel();
         }
     }
 

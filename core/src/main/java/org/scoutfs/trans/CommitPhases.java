@@ -304,11 +304,11 @@ final class CommitPhases {
     void awaitCompany() throws FsException {
         lock.lock();
         try {
-            long patience = group.patienceNanos();
-            if (patience > 0 && !isUrgent()) {
+            long timeout = group.timeoutNanos();
+            if (timeout > 0 && !isUrgent()) {
                 int before = group.size();
-                long deadline = clock.nanoTime() + patience;
-                for (long left = patience; left > 0 && !isUrgent(); left = deadline - clock.nanoTime()) {
+                long deadline = clock.nanoTime() + timeout;
+                for (long left = timeout; left > 0 && !isUrgent(); left = deadline - clock.nanoTime()) {
                     clock.awaitNanos(lock, work, left);
                 }
                 group.waitedWith(before);

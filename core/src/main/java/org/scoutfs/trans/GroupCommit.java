@@ -13,7 +13,7 @@ package org.scoutfs.trans;
  */
 final class GroupCommit {
     private static final int COMMITS_WITHOUT = 15;
-    private static final long MOST_NANOS = 10_000_000;
+    private static final long MAX_NANOS = 10_000_000;
 
     /** Callers who began to wait since the last commit became stable. */
     private int waiting;
@@ -29,8 +29,8 @@ final class GroupCommit {
     }
 
     /** How long the commit may still wait; 0 or less: it begins. */
-    long patienceNanos() {
-        return waiting == 0 || isComplete() || withoutWait > 0 ? 0 : Math.min(lastNanos / 2, MOST_NANOS);
+    long timeoutNanos() {
+        return waiting == 0 || isComplete() || withoutWait > 0 ? 0 : Math.min(lastNanos / 2, MAX_NANOS);
     }
 
     boolean isComplete() {

@@ -41,7 +41,7 @@ class MutatedVolumeTest {
     private static final int PORT = 26140;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** What needs a server waits for ever if none can read the volume; then its mount is withdrawn. */
-    private static final long PATIENCE_MS = 2000;
+    private static final long TIMEOUT_MS = 2000;
 
     private static final int CHECKS = 60;
     private static final int MOUNTS = 12;
@@ -217,7 +217,7 @@ class MutatedVolumeTest {
         }
         Thread withdrawal = Thread.ofVirtual().start(() -> {
             try {
-                Thread.sleep(PATIENCE_MS);
+                Thread.sleep(TIMEOUT_MS);
                 mount.forceUnmount();
             } catch (InterruptedException e) {
                 // everything was done before
@@ -257,7 +257,7 @@ class MutatedVolumeTest {
         Thread mounting = Thread.currentThread();
         Thread impatience = Thread.ofVirtual().start(() -> {
             try {
-                Thread.sleep(PATIENCE_MS);
+                Thread.sleep(TIMEOUT_MS);
                 mounting.interrupt();
             } catch (InterruptedException e) {
                 // it was quicker

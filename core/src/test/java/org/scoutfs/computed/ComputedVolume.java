@@ -49,8 +49,8 @@ public final class ComputedVolume {
     private static final int STRIDE = 64;
 
     private static final int GAP = 7;
-    private static final int LEAST_FREE_META_BLOCKS = 1 << 20;
-    private static final int LEAST_FREE_DATA_BLOCKS = 1 << 24;
+    private static final int MIN_FREE_META_BLOCKS = 1 << 20;
+    private static final int MIN_FREE_DATA_BLOCKS = 1 << 24;
     private static final MemorySegment NOT_COMPUTED = MemorySegment.ofArray(new byte[0]);
 
     /** Blocks in a row: {@code used} of each {@link #STRIDE} belong to the structure. */
@@ -81,10 +81,10 @@ public final class ComputedVolume {
         long gaps = Math.ceilDiv(nextBlkno - firstGap - GAP, STRIDE);
         BtreeRoot srchRoot = searchFiles();
         long dataEnd = names.dataStart(names.directories());
-        long freeData = Math.max(LEAST_FREE_DATA_BLOCKS, files * FileSlot.OFFLINE_BLOCKS);
+        long freeData = Math.max(MIN_FREE_DATA_BLOCKS, files * FileSlot.OFFLINE_BLOCKS);
         AllocExtentRoot dataAlloc =
                 freeSpace(names.directories(), names::dataStart, Namespace.DATA_GAP, dataEnd, freeData);
-        long half = Math.max(LEAST_FREE_META_BLOCKS, nextBlkno / 2) / 2;
+        long half = Math.max(MIN_FREE_META_BLOCKS, nextBlkno / 2) / 2;
         long free = nextBlkno;
         nextBlkno += 2 * half;
         AllocExtentRoot even = freeSpace((gaps + 1) / 2, n -> firstGap + 2 * n * STRIDE, GAP, free, half);

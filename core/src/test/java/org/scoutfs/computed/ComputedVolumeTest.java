@@ -62,13 +62,13 @@ class ComputedVolumeTest {
 
     @Test
     void aTrillionFilesAreRead() throws Exception {
-        ComputedVolume volume = new ComputedVolume(Namespace.MOST_FILES);
+        ComputedVolume volume = new ComputedVolume(Namespace.MAX_FILES);
         try (TwoMounts mounts = new TwoMounts(volume.newMeta(), volume.newData())) {
             mounts.run(() -> {
                 mounts.mount();
                 Vfs vfs = mounts.vfs();
                 long ino = resolve(vfs, "dir999/dir999/dir999/link903");
-                assertThat(ino).isGreaterThan(Namespace.MOST_FILES);
+                assertThat(ino).isGreaterThan(Namespace.MAX_FILES);
                 assertThat(vfs.getattr(ino).nlink()).isEqualTo(2);
                 assertThat(vfs.getattr(ino).offlineBlocks()).isEqualTo(FileSlot.OFFLINE_BLOCKS);
                 assertThat(vfs.archiveQueries().inoPath(ROOT, ino, 0, 0).path())
@@ -84,7 +84,7 @@ class ComputedVolumeTest {
     /** Where directories of two levels meet, where the files begin, and at the end. */
     @Test
     void aScrubFindsNothingInPiecesOfATrillionFiles() throws Exception {
-        ComputedVolume volume = new ComputedVolume(Namespace.MOST_FILES);
+        ComputedVolume volume = new ComputedVolume(Namespace.MAX_FILES);
         Namespace names = volume.names;
         try (Host host = Host.system();
                 VolumeScrub scrub = new VolumeScrub(host, volume.newMeta(), volume.newData(), 1L << 40)) {
@@ -99,7 +99,7 @@ class ComputedVolumeTest {
 
     @Test
     void changesOfATrillionFilesAreThereAtTheNextMount() throws Exception {
-        ComputedVolume volume = new ComputedVolume(Namespace.MOST_FILES);
+        ComputedVolume volume = new ComputedVolume(Namespace.MAX_FILES);
         Namespace names = volume.names;
         BlockDevice meta = volume.newMeta();
         BlockDevice data = volume.newData();
@@ -119,7 +119,7 @@ class ComputedVolumeTest {
                                 .inos())
                         .containsExactly(names.fileIno(last, 989), names.fileIno(last, 992));
                 assertThat(queries.xattrTotals(ROOT, 1, 0, 9, 1).getFirst().count())
-                        .isEqualTo(Namespace.MOST_FILES / 100 - 1);
+                        .isEqualTo(Namespace.MAX_FILES / 100 - 1);
                 SeqEntry after = new SeqEntry(names.lastSeq() + 1, 0);
                 assertThat(queries.walkInodes(ArchiveQueries.INDEX_DATA_SEQ, after, new SeqEntry(-1, -1), 9)
                                 .inos())

@@ -19,7 +19,7 @@ class GrowthTest {
     static void compute() throws IOException {
         System.out.println("seed " + TwoMounts.SEED);
         million = new ComputedVolume(1_000_000);
-        trillion = new ComputedVolume(Namespace.MOST_FILES);
+        trillion = new ComputedVolume(Namespace.MAX_FILES);
     }
 
     static Stream<Operation> operations() {

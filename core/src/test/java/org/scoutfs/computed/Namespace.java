@@ -11,7 +11,7 @@ import org.scoutfs.format.VolumeLayout;
  * a level is the number of one of level 0.
  */
 public final class Namespace {
-    public static final long MOST_FILES = 1_000_000_000_000L;
+    public static final long MAX_FILES = 1_000_000_000_000L;
     static final int FAN_OUT = 1000;
 
     /** Only the last directory has it. */
@@ -36,7 +36,7 @@ public final class Namespace {
     private final long firstFileIno;
 
     Namespace(long files) {
-        if (files < FileSlot.COUNT || files > MOST_FILES || files % FileSlot.COUNT != 0) {
+        if (files < FileSlot.COUNT || files > MAX_FILES || files % FileSlot.COUNT != 0) {
             throw new IllegalArgumentException(files + " files, expected a multiple of 1000 from 1000 to 10^12");
         }
         counts.add(files / FileSlot.COUNT);

@@ -27,7 +27,7 @@ final class ManyHosts {
     private static final int TEAM = 5;
 
     /** Each mount that gets a directory's lock reads a leaf of each other one: more mounts take minutes. */
-    private static final int MOST_IN_ONE_DIRECTORY = 100;
+    private static final int MAX_IN_ONE_DIRECTORY = 100;
 
     /** In one directory, so long for each mount: two turns each, or more. */
     private static final long TURNS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -131,7 +131,7 @@ final class ManyHosts {
 
     private void sharedDirectories() throws Exception {
         shared(TEAM + " mounts in each directory, create", hosts.share(TEAM, SHARE_NANOS));
-        if (mounts <= MOST_IN_ONE_DIRECTORY) {
+        if (mounts <= MAX_IN_ONE_DIRECTORY) {
             shared("All in one directory, create", hosts.share(mounts, Math.max(SHARE_NANOS, mounts * TURNS_NANOS)));
         }
     }

@@ -11,7 +11,7 @@ import org.scoutfs.host.Host;
 /** What the first release stored reads back, except for contents that are in its archive store only. */
 class ReleaseVolumeTest {
     /** There is a hole of 3 GB, which a mount reads in another test. */
-    private static final long MOST_BYTES = 1L << 30;
+    private static final long MAX_BYTES = 1L << 30;
 
     @Test
     void readsBack(@TempDir Path dir) throws Exception {
@@ -20,7 +20,7 @@ class ReleaseVolumeTest {
         try (Host host = Host.system();
                 Mount mount = Mount.open(
                         host, dir.resolve("v.meta"), dir.resolve("v.data"), MountOptions.parse("quorum_slot_nr=0"))) {
-            ManifestCheck check = new ManifestCheck(mount.vfs(), MOST_BYTES);
+            ManifestCheck check = new ManifestCheck(mount.vfs(), MAX_BYTES);
             for (GoldenVolume.Row row : rows) {
                 check.verify(row);
             }

@@ -14,7 +14,7 @@ final class FullDisk {
     private static final int PROBE_BYTES = 64 << 10;
 
     /** So long may it take until what was removed can be used. */
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private FullDisk() {}
 
@@ -48,7 +48,7 @@ final class FullDisk {
 
     /** @throws FsException if there is no room, although there should be some */
     static boolean hasRoom(Vfs vfs, HostClock clock, String name) throws FsException, InterruptedException {
-        long limit = clock.nanoTime() + PATIENCE_NANOS;
+        long limit = clock.nanoTime() + TIMEOUT_NANOS;
         while (!take(vfs, Program.bytes(name), clock.nanoTime() > limit)) {
             clock.sleep(TimeUnit.SECONDS.toNanos(1));
         }

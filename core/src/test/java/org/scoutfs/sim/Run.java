@@ -24,9 +24,9 @@ import org.scoutfs.mount.Mount;
 /** One plan carried out. */
 final class Run implements AutoCloseable {
     /** Faults are over: so long may calls take that began before. */
-    private static final long PATIENCE_SECONDS = 600;
+    private static final long TIMEOUT_SECONDS = 600;
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
 
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MEMBERS_MAX = 3;
@@ -108,7 +108,7 @@ final class Run implements AutoCloseable {
                 throw new Finding("round " + round + ": " + finding.getMessage(), finding);
             }
         }
-        cluster.together(nodes.stream().map(this::leave).toList(), PATIENCE_SECONDS);
+        cluster.together(nodes.stream().map(this::leave).toList(), TIMEOUT_SECONDS);
         checkLocks();
         checkVolume(cluster, "after all mounts have ended");
     }
@@ -195,7 +195,7 @@ final class Run implements AutoCloseable {
         }
         for (Cluster.Node node : faults.takeLeaving()) {
             stirLocks();
-            cluster.together(List.of(leave(node)), PATIENCE_SECONDS);
+            cluster.together(List.of(leave(node)), TIMEOUT_SECONDS);
             // At once: the last member but one would have to wait for it.
             mountMissing();
         }
@@ -203,7 +203,7 @@ final class Run implements AutoCloseable {
 
     /** Threads of this name get on, whoever dies late. */
     private void await(String name) throws Exception {
-        long limit = virtualNanos() + PATIENCE_NANOS;
+        long limit = virtualNanos() + TIMEOUT_NANOS;
         while (bury() || threads(name).findAny().isPresent()) {
             if (virtualNanos() > limit) {
                 String stack = threads(name)
@@ -295,7 +295,7 @@ final class Run implements AutoCloseable {
                 answer.completeExceptionally(e);
             }
         });
-        long limit = virtualNanos() + PATIENCE_NANOS;
+        long limit = virtualNanos() + TIMEOUT_NANOS;
         while (!answer.isDone()) {
             if (Programs.isGone(node, mount)) {
                 return null;
@@ -405,7 +405,7 @@ final class Run implements AutoCloseable {
                 .filter(node -> !node.isMounted() && !isRestarting(node))
                 .toList();
         if (!missing.isEmpty()) {
-            cluster.together(missing.stream().map(Run::mount).toList(), PATIENCE_SECONDS);
+            cluster.together(missing.stream().map(Run::mount).toList(), TIMEOUT_SECONDS);
         }
     }
 

@@ -22,7 +22,7 @@ record RequestTimeout(int defaultSeconds, int maxSeconds) {
     static final int LONGEST_SECONDS = 0xffff;
 
     /** The kernel looks so often, and allows no shorter time. */
-    private static final int LEAST_SECONDS = 15;
+    private static final int MIN_SECONDS = 15;
 
     /** For the answer to be there before the time is up. */
     private static final int MARGIN_SECONDS = 5;
@@ -53,7 +53,7 @@ record RequestTimeout(int defaultSeconds, int maxSeconds) {
     int inForceSeconds() {
         int asked = isToBeAskedFor() ? LONGEST_SECONDS : 0;
         int limited = asked == 0 || maxSeconds == 0 ? Math.max(asked, maxSeconds) : Math.min(asked, maxSeconds);
-        return limited == 0 ? 0 : Math.max(LEAST_SECONDS, limited);
+        return limited == 0 ? 0 : Math.max(MIN_SECONDS, limited);
     }
 
     /** How long a request may wait for offline data before its caller has to ask again; 0: for ever. */

@@ -116,7 +116,7 @@ class OfflineDataTest {
     void someEntriesAreKeptForOthers() throws Exception {
         OpenFile file = offline("f");
         Client crowd = m.client();
-        int most = transport == Transport.DEVICE ? 500 : ParkedRequests.MOST_OF_QUEUE;
+        int most = transport == Transport.DEVICE ? 500 : ParkedRequests.MAX_OF_QUEUE;
         CompletableFuture<String> result = crowd.later("together", m.a.path("f"), 500, 0, BLOCK);
         await().until(() -> m.a.fuse.waitingCount() == most
                 && (transport == Transport.DEVICE || m.a.count("fuse_parked_refused") >= 500 - most));

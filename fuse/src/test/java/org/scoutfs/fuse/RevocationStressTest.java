@@ -33,7 +33,7 @@ class RevocationStressTest {
     Transport transport;
 
     private static final int MILLIS = Integer.getInteger("scoutfs.stress.millis", 3000);
-    private static final int MOST_BYTES = 100_000;
+    private static final int MAX_BYTES = 100_000;
     private static final long SEED = Long.getLong("scoutfs.seed", System.nanoTime());
 
     @Test
@@ -189,9 +189,9 @@ class RevocationStressTest {
             long end = System.nanoTime() + MILLIS * 500_000L;
             int reads = 0;
             try {
-                for (; System.nanoTime() < end && size.get() < MOST_BYTES; reads++) {
+                for (; System.nanoTime() < end && size.get() < MAX_BYTES; reads++) {
                     long least = size.get();
-                    long got = reader.number("count", fd, 0, 2 * MOST_BYTES);
+                    long got = reader.number("count", fd, 0, 2 * MAX_BYTES);
                     assertThat(got).as("bytes of read %d", reads).isBetween(least, size.get() + 1);
                 }
             } finally {

@@ -26,10 +26,10 @@ import org.scoutfs.fs.OpenFile;
  */
 final class DirectoryWatch implements WatchKey, Closeable {
     /** More are told as an overflow. */
-    private static final int MOST_EVENTS = 512;
+    private static final int MAX_EVENTS = 512;
 
     /** Directories with more entries are listed only if something there has changed. */
-    private static final int MOST_LISTED = 1000;
+    private static final int MAX_LISTED = 1000;
 
     private final ScoutfsWatchService service;
     private final ScoutfsPath path;
@@ -91,7 +91,7 @@ final class DirectoryWatch implements WatchKey, Closeable {
         Map<Path, Stamp> before = entries;
         // both before the listing: what changes meanwhile may be in it or not
         own = Stamp.of(directory.attributes());
-        if (before.size() > MOST_LISTED && changes == null) {
+        if (before.size() > MAX_LISTED && changes == null) {
             changes = ChangedInodes.from(path.getFileSystem());
         }
         entries = list();
@@ -170,7 +170,7 @@ final class DirectoryWatch implements WatchKey, Closeable {
         if (!wanted.contains(kind)) {
             return;
         }
-        if (events.size() == MOST_EVENTS) {
+        if (events.size() == MAX_EVENTS) {
             events.clear();
             events.add(new Event<>(StandardWatchEventKinds.OVERFLOW, null, 1));
         } else if (!isLast(kind, name)) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
 final class CachedFile {
     private static final int INITIAL = 4;
     /** If more pages became dirty, all are looked at. */
-    private static final int MOST_LISTED = 256;
+    private static final int MAX_LISTED = 256;
 
     final long ino;
     private final long[] blockOf;
@@ -121,13 +121,13 @@ final class CachedFile {
 
     /** A page became dirty. */
     void dirtied(int frame) {
-        if (dirtiedCount < MOST_LISTED) {
+        if (dirtiedCount < MAX_LISTED) {
             if (dirtiedCount == dirtied.length) {
                 dirtied = Arrays.copyOf(dirtied, 4 * dirtied.length);
             }
             dirtied[dirtiedCount] = frame;
         }
-        dirtiedCount = Math.min(dirtiedCount + 1, MOST_LISTED + 1);
+        dirtiedCount = Math.min(dirtiedCount + 1, MAX_LISTED + 1);
     }
 
     /**
@@ -135,7 +135,7 @@ final class CachedFile {
      * by now.
      */
     int[] takeDirtied() {
-        int[] taken = dirtiedCount > MOST_LISTED ? framesIn(0, Long.MAX_VALUE) : Arrays.copyOf(dirtied, dirtiedCount);
+        int[] taken = dirtiedCount > MAX_LISTED ? framesIn(0, Long.MAX_VALUE) : Arrays.copyOf(dirtied, dirtiedCount);
         dirtiedCount = 0;
         return taken;
     }

@@ -12,7 +12,7 @@ final class PageBatch {
     /** Pages that are sorted together; their place fits into 16 bits. */
     private static final int SHIFT = 16;
 
-    private static final int MOST_PAGES = 1 << SHIFT;
+    private static final int MAX_PAGES = 1 << SHIFT;
 
     final int[] frame;
     final CachedFile[] owner;
@@ -32,12 +32,12 @@ final class PageBatch {
      */
     static PageBatch ofDirty(Frames frames, int expected) {
         int end = frames.touched();
-        int[] found = new int[Math.min(Math.max(expected, 64), MOST_PAGES)];
+        int[] found = new int[Math.min(Math.max(expected, 64), MAX_PAGES)];
         int n = 0;
-        for (int frame = 0; frame < end && n < MOST_PAGES; frame++) {
+        for (int frame = 0; frame < end && n < MAX_PAGES; frame++) {
             if (isWaiting(frames, frame)) {
                 if (n == found.length) {
-                    found = Arrays.copyOf(found, Math.min(2 * n, MOST_PAGES));
+                    found = Arrays.copyOf(found, Math.min(2 * n, MAX_PAGES));
                 }
                 found[n++] = frame;
             }
@@ -109,7 +109,7 @@ final class PageBatch {
         int[] frames = frame.clone();
         CachedFile[] owners = owner.clone();
         for (int i = 0; i < count; i++) {
-            int from = (int) keys[i] & (MOST_PAGES - 1);
+            int from = (int) keys[i] & (MAX_PAGES - 1);
             frame[i] = frames[from];
             owner[i] = owners[from];
             blkno[i] = keys[i] >>> SHIFT;
@@ -122,7 +122,7 @@ final class PageBatch {
 
     /** As many pages were looked at as fit into a batch: there may be more. */
     boolean full() {
-        return frame.length == MOST_PAGES;
+        return frame.length == MAX_PAGES;
     }
 
     /** End of the run of successive blocks that begins at {@code from}, at most {@code to}. */

@@ -31,7 +31,7 @@ import org.scoutfs.vfs.Vfs;
 class ArchiveModelTest {
     private static final SimpleCredentials ROOT = SimpleCredentials.root();
     private static final int BLOCK = 4096;
-    private static final int MOST_BLOCKS = 48;
+    private static final int MAX_BLOCKS = 48;
     private static final int FILES = 4;
     private static final int OPERATIONS = 1500;
 
@@ -50,10 +50,10 @@ class ArchiveModelTest {
     private static final class Model {
         final OpenFile[] files = new OpenFile[2];
         byte[] bytes = new byte[0];
-        final boolean[] offline = new boolean[MOST_BLOCKS];
+        final boolean[] offline = new boolean[MAX_BLOCKS];
 
         boolean anyOffline(int first, int end) {
-            for (int block = first; block < Math.min(end, MOST_BLOCKS); block++) {
+            for (int block = first; block < Math.min(end, MAX_BLOCKS); block++) {
                 if (offline[block]) {
                     return true;
                 }
@@ -113,15 +113,15 @@ class ArchiveModelTest {
     private void step(int number) throws FsException {
         int mount = random.nextInt(10) == 0 ? 1 : 0;
         Model model = models[random.nextInt(FILES)];
-        int first = random.nextInt(MOST_BLOCKS);
-        int count = 1 + random.nextInt(Math.min(12, MOST_BLOCKS - first));
+        int first = random.nextInt(MAX_BLOCKS);
+        int count = 1 + random.nextInt(Math.min(12, MAX_BLOCKS - first));
         String step = replay + " operation " + number;
         switch (random.nextInt(12)) {
             case 0, 1, 2 -> write(model, mount, first, count);
             case 3, 4 -> release(model, mount, first, count);
             case 5, 6 -> stage(model, mount);
             case 7 -> punch(model, mount, first, count);
-            case 8 -> truncate(model, mount, random.nextInt(MOST_BLOCKS * BLOCK));
+            case 8 -> truncate(model, mount, random.nextInt(MAX_BLOCKS * BLOCK));
             case 9 -> move(model, models[random.nextInt(FILES)], mount, first, count, step);
             case 10 -> stagingMove(model, models[random.nextInt(FILES)], mount, first, count);
             default -> other(model, mount, first, count);
@@ -146,7 +146,7 @@ class ArchiveModelTest {
             return;
         }
         int offset = first * BLOCK + (random.nextBoolean() ? 0 : random.nextInt(BLOCK));
-        int length = Math.min(count * BLOCK - random.nextInt(BLOCK), MOST_BLOCKS * BLOCK - offset);
+        int length = Math.min(count * BLOCK - random.nextInt(BLOCK), MAX_BLOCKS * BLOCK - offset);
         byte[] data = new byte[length];
         random.nextBytes(data);
         assertThat(vfs(mount).write(model.files[mount], offset, MemorySegment.ofArray(data), false))
@@ -174,7 +174,7 @@ class ArchiveModelTest {
         }
         Attributes now = vfs(mount).getattr(model.files[mount].ino());
         if (now.onlineBlocks() == 0 && now.size() > 0) {
-            Arrays.fill(model.offline, model.blocks(), MOST_BLOCKS, false);
+            Arrays.fill(model.offline, model.blocks(), MAX_BLOCKS, false);
         }
     }
 
@@ -240,13 +240,13 @@ class ArchiveModelTest {
         boolean shrinks = size <= model.bytes.length;
         model.bytes = Arrays.copyOf(model.bytes, size);
         if (shrinks) {
-            Arrays.fill(model.offline, model.blocks(), MOST_BLOCKS, false);
+            Arrays.fill(model.offline, model.blocks(), MAX_BLOCKS, false);
         }
     }
 
     /** Blocks of {@code from} as far as the model has them, of which the file has extents. */
     private boolean[] existing(Model from, int mount, int first, int count) throws FsException {
-        boolean[] exists = new boolean[MOST_BLOCKS + 64];
+        boolean[] exists = new boolean[MAX_BLOCKS + 64];
         for (MappedExtent extent : extents(from, mount, first, count)) {
             for (long b = extent.logical() / BLOCK; b < (extent.logical() + extent.length()) / BLOCK; b++) {
                 if (b < exists.length) {
@@ -258,13 +258,13 @@ class ArchiveModelTest {
     }
 
     private void move(Model from, Model to, int mount, int first, int wanted, String step) throws FsException {
-        int toFirst = random.nextInt(MOST_BLOCKS);
-        int count = Math.min(wanted, MOST_BLOCKS - toFirst);
+        int toFirst = random.nextInt(MAX_BLOCKS);
+        int count = Math.min(wanted, MAX_BLOCKS - toFirst);
         int blocks = Math.min(count, from.blocks() - first);
         if (from == to
                 || blocks <= 0
-                || from.anyOffline(0, MOST_BLOCKS)
-                || to.anyOffline(0, MOST_BLOCKS)
+                || from.anyOffline(0, MAX_BLOCKS)
+                || to.anyOffline(0, MAX_BLOCKS)
                 || !extents(to, mount, toFirst, count).isEmpty()) {
             return;
         }
@@ -293,9 +293,9 @@ class ArchiveModelTest {
     }
 
     private void stagingMove(Model from, Model to, int mount, int first, int wanted) throws FsException {
-        int toFirst = random.nextInt(MOST_BLOCKS);
-        int blocks = Math.min(Math.min(wanted, MOST_BLOCKS - toFirst), from.blocks() - first);
-        if (from == to || blocks <= 0 || from.anyOffline(0, MOST_BLOCKS)) {
+        int toFirst = random.nextInt(MAX_BLOCKS);
+        int blocks = Math.min(Math.min(wanted, MAX_BLOCKS - toFirst), from.blocks() - first);
+        if (from == to || blocks <= 0 || from.anyOffline(0, MAX_BLOCKS)) {
             return;
         }
         for (int block = toFirst; block < toFirst + blocks; block++) {
@@ -317,7 +317,7 @@ class ArchiveModelTest {
         for (int i = 0; i < blocks; i++) {
             if (exists[first + i]) {
                 byte[] block = Arrays.copyOfRange(
-                        Arrays.copyOf(from.bytes, MOST_BLOCKS * BLOCK), (first + i) * BLOCK, (first + i + 1) * BLOCK);
+                        Arrays.copyOf(from.bytes, MAX_BLOCKS * BLOCK), (first + i) * BLOCK, (first + i + 1) * BLOCK);
                 int target = (toFirst + i) * BLOCK;
                 System.arraycopy(block, 0, to.bytes, target, Math.min(BLOCK, to.bytes.length - target));
                 to.offline[toFirst + i] = false;
@@ -351,9 +351,9 @@ class ArchiveModelTest {
             offline += block ? 1 : 0;
         }
         assertThat(attributes.offlineBlocks()).as(step).isEqualTo(offline);
-        int block = random.nextInt(MOST_BLOCKS);
+        int block = random.nextInt(MAX_BLOCKS);
         int end = block;
-        while (end < MOST_BLOCKS && !model.offline[end]) {
+        while (end < MAX_BLOCKS && !model.offline[end]) {
             end++;
         }
         read(model, mount, block, Math.min(end, block + 8), step);
@@ -361,7 +361,7 @@ class ArchiveModelTest {
 
     private void checkAll(Model model, int mount, String when) throws FsException {
         check(model, mount, replay + " " + when);
-        for (int block = 0; block < MOST_BLOCKS; block++) {
+        for (int block = 0; block < MAX_BLOCKS; block++) {
             if (!model.offline[block]) {
                 read(model, mount, block, block + 1, replay + " " + when);
             }

@@ -23,7 +23,7 @@ final class InodeDropper {
     private static final long STALL_NANOS = 2_000_000;
 
     /** When a revocation stops waiting for a caller that has not made its inode. The repeating goes on behind it. */
-    private static final long PATIENCE_NANOS = 2_000_000_000;
+    private static final long TIMEOUT_NANOS = 2_000_000_000;
 
     /**
      * The kernel locks a page of a listing while it copies names to a program, whose memory may have to be read in
@@ -69,7 +69,7 @@ final class InodeDropper {
             return;
         }
         notifier.submit(1, (sender, i) -> {
-                    long[] rest = repeat(sender, inos, PATIENCE_NANOS);
+                    long[] rest = repeat(sender, inos, TIMEOUT_NANOS);
                     if (rest.length > 0) {
                         late.add(rest.length);
                         notifier.submit(1, (later, j) -> repeat(later, rest, Long.MAX_VALUE));

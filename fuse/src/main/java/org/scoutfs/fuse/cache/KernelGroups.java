@@ -21,7 +21,7 @@ import org.scoutfs.vfs.Vfs;
  */
 public final class KernelGroups {
     private static final int STRIPES = 64;
-    private static final int LEAST_SWEEP = 16;
+    private static final int MIN_SWEEP = 16;
 
     private final AtomicLong sequence = new AtomicLong(1);
     private final KernelGroup.Rules rules;
@@ -99,7 +99,7 @@ public final class KernelGroups {
 
     private final class Stripe {
         private final LongTable<KernelGroup> groups = new LongTable<>();
-        private int sweepAt = LEAST_SWEEP;
+        private int sweepAt = MIN_SWEEP;
 
         /** The latest revocation or change of the groups that have gone: a new one may be one of them. */
         private long outdated;
@@ -125,7 +125,7 @@ public final class KernelGroups {
                     groups.remove(number);
                 }
             }
-            sweepAt = Math.max(LEAST_SWEEP, 2 * groups.size());
+            sweepAt = Math.max(MIN_SWEEP, 2 * groups.size());
         }
 
         synchronized List<KernelGroup> all() {

@@ -33,10 +33,10 @@ final class NameLeases {
     private static final long ROUNDING_NANOS = 20_000_000;
 
     /** Beyond so many pending replies names have no timeout. */
-    static final int MOST_PENDING = 1024;
+    static final int MAX_PENDING = 1024;
 
     /** A caller that does not get to run for so long is not waited for any more: the cluster waits. */
-    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
     /** From when on a caller may be stuck. */
     private static final long STALL_NANOS = 2_000_000;
@@ -45,7 +45,7 @@ final class NameLeases {
     private static final long PAUSE_NANOS = 100_000;
 
     /** An unmount by force has to wait for no more. */
-    private static final long MOST_SLEEP_NANOS = 50_000_000;
+    private static final long MAX_SLEEP_NANOS = 50_000_000;
 
     private static final System.Logger LOG = System.getLogger(NameLeases.class.getName());
 
@@ -139,7 +139,7 @@ final class NameLeases {
      */
     long give(long key, int tid, long dir, long since, BooleanSupplier applied) {
         long nanos =
-                tid == 0 || pending.size() >= MOST_PENDING ? 0 : groups.of(dir).giveNames(dir, since);
+                tid == 0 || pending.size() >= MAX_PENDING ? 0 : groups.of(dir).giveNames(dir, since);
         if (nanos == 0) {
             return 0;
         }
@@ -228,12 +228,12 @@ final class NameLeases {
         long start = clock.nanoTime();
         for (late.removeIf(Pending::look); !late.isEmpty() && !closed; late.removeIf(Pending::look)) {
             long waited = clock.nanoTime() - start;
-            if (waited > PATIENCE_NANOS) {
+            if (waited > TIMEOUT_NANOS) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "thread {0} has not run for {1} s; it may see names of before when it does",
                         Integer.toString(late.getFirst().tid),
-                        PATIENCE_NANOS / 1_000_000_000);
+                        TIMEOUT_NANOS / 1_000_000_000);
                 late.forEach(Pending::end);
                 return;
             }
@@ -256,7 +256,7 @@ final class NameLeases {
             waits.increment();
         }
         for (long left = nanos; left > 0 && !closed; left = start + nanos - ticksNow()) {
-            Pause.sleep(clock, Math.min(left, MOST_SLEEP_NANOS));
+            Pause.sleep(clock, Math.min(left, MAX_SLEEP_NANOS));
         }
     }
 

@@ -21,9 +21,9 @@ import org.scoutfs.libc.PageMemory;
  */
 public final class MemoryCopies {
     /** Of one copy. */
-    public static final int MOST_BYTES = 1 << 20;
+    public static final int MAX_BYTES = 1 << 20;
 
-    private static final int MOST_IDLE = 4;
+    private static final int MAX_IDLE = 4;
     /** How often a caller is looked after during a copy that takes its time. */
     private static final long LOOK_MS = 200;
 
@@ -43,7 +43,7 @@ public final class MemoryCopies {
     }
 
     /**
-     * Fills {@code to}, of {@link #MOST_BYTES} at most.
+     * Fills {@code to}, of {@link #MAX_BYTES} at most.
      *
      * @return bytes copied, or a negated errno; EINTR if the caller is being killed
      */
@@ -77,7 +77,7 @@ public final class MemoryCopies {
     }
 
     private synchronized void giveBack(Worker worker) {
-        if (closed || worker.left || idle.size() >= MOST_IDLE) {
+        if (closed || worker.left || idle.size() >= MAX_IDLE) {
             worker.end();
         } else {
             idle.addLast(worker);
@@ -93,7 +93,7 @@ public final class MemoryCopies {
 
     private static final class Worker implements Runnable {
         /** Costs nothing where it is not touched; goes with the worker. */
-        final MemorySegment own = PageMemory.allocate(Arena.ofAuto(), MOST_BYTES);
+        final MemorySegment own = PageMemory.allocate(Arena.ofAuto(), MAX_BYTES);
 
         /** Its reader went away in the middle of a copy. */
         boolean left;

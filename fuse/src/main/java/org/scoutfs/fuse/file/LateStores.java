@@ -33,7 +33,7 @@ import org.scoutfs.vfs.Vfs;
  */
 public final class LateStores {
     /** Limit of the bytes kept here. Beyond it, write-back waits in the kernel. */
-    private static final long MOST_BYTES = 64L << 20;
+    private static final long MAX_BYTES = 64L << 20;
 
     private static final int ATTEMPTS = 5;
     private static final long PAUSE_NANOS = 1_000_000_000;
@@ -96,7 +96,7 @@ public final class LateStores {
 
     /** Whether more may be taken over; else the kernel has to wait. */
     public boolean hasRoom() {
-        return bytes.get() < MOST_BYTES;
+        return bytes.get() < MAX_BYTES;
     }
 
     /** Whether earlier stores of this file are here, which later ones must not overtake. */

@@ -9,7 +9,7 @@ import org.scoutfs.libc.Platform;
  */
 final class PageSet {
     /** 16 KiB: each page of a file of half a gibibyte has its own. */
-    private static final int MOST_BITS = 1 << 17;
+    private static final int MAX_BITS = 1 << 17;
 
     private static final long PAGE = Platform.pageBytes();
     private static final int PAGE_SHIFT = Long.numberOfTrailingZeros(PAGE);
@@ -27,8 +27,8 @@ final class PageSet {
         if (start >= end) {
             return;
         }
-        while (end - 1 >>> shift >= MOST_BITS) {
-            BitSet halved = new BitSet(MOST_BITS);
+        while (end - 1 >>> shift >= MAX_BITS) {
+            BitSet halved = new BitSet(MAX_BITS);
             bits.stream().forEach(bit -> halved.set(bit / 2));
             bits = halved;
             shift++;
@@ -38,7 +38,7 @@ final class PageSet {
 
     boolean touches(long start, long end) {
         long first = start >>> shift;
-        if (start >= end || first >= MOST_BITS) {
+        if (start >= end || first >= MAX_BITS) {
             return false;
         }
         int found = bits.nextSetBit((int) first);
@@ -49,9 +49,9 @@ final class PageSet {
     void remove(long start, long end) {
         long unit = 1L << shift;
         long first = (start & -PAGE) + unit - 1 >>> shift;
-        long behind = end > Long.MAX_VALUE - PAGE ? MOST_BITS : (end + PAGE - 1 & -PAGE) >>> shift;
-        if (first < behind && first < MOST_BITS) {
-            bits.clear((int) first, (int) Math.min(behind, MOST_BITS));
+        long behind = end > Long.MAX_VALUE - PAGE ? MAX_BITS : (end + PAGE - 1 & -PAGE) >>> shift;
+        if (first < behind && first < MAX_BITS) {
+            bits.clear((int) first, (int) Math.min(behind, MAX_BITS));
         }
     }
 }

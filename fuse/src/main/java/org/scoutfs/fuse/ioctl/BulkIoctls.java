@@ -9,8 +9,8 @@ import org.scoutfs.vfs.Vfs;
 
 /** Whole trees, a batch at a time, from the directory on which the ioctl is made ({@link org.scoutfs.bulk}). */
 final class BulkIoctls {
-    private static final int LEAST_ANSWER_BYTES = 1 << 20;
-    private static final int MOST_BYTES = 1 << 24;
+    private static final int MIN_ANSWER_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 24;
 
     private BulkIoctls() {}
 
@@ -36,9 +36,9 @@ final class BulkIoctls {
         long inBytes = c.u64(8);
         long outBytes = c.u64(24);
         if (order == null
-                || Long.compareUnsigned(inBytes, MOST_BYTES) > 0
-                || Long.compareUnsigned(outBytes, MOST_BYTES) > 0
-                || order.walks() && outBytes < LEAST_ANSWER_BYTES) {
+                || Long.compareUnsigned(inBytes, MAX_BYTES) > 0
+                || Long.compareUnsigned(outBytes, MAX_BYTES) > 0
+                || order.walks() && outBytes < MIN_ANSWER_BYTES) {
             throw new FsException(Errno.EINVAL);
         }
         if (order.needsWritablePlace()) {

@@ -17,11 +17,11 @@ import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 /** Extended attributes and what their tags collect: hidden names, searches, totals, indexes. */
 final class XattrIoctls {
     /** One ioctl returns no more bytes of names. */
-    private static final int MOST_NAME_BYTES = 1 << 20;
+    private static final int MAX_NAME_BYTES = 1 << 20;
 
-    private static final int MOST_NAME = 255;
+    private static final int MAX_NAME = 255;
     /** One ioctl finds no more inodes; its caller goes on behind the last one. */
-    private static final int MOST_FOUND = 1_000_000;
+    private static final int MAX_FOUND = 1_000_000;
 
     private static final long SEARCH_END = 1;
     private static final int SEARCH_OUTPUT_FLAGS = 32;
@@ -35,7 +35,7 @@ final class XattrIoctls {
      * advanced.
      */
     static int listHidden(IoctlCall c) throws FsException {
-        int room = Math.min(CallerArray.clamp(c.u32(16)), MOST_NAME_BYTES);
+        int room = Math.min(CallerArray.clamp(c.u32(16)), MAX_NAME_BYTES);
         XattrPosition from = new XattrPosition(c.s32(20), c.u64(0));
         HiddenNames found = c.queries().listHidden(c.who(), c.ino(), from, room);
         int bytes = 0;
@@ -65,10 +65,10 @@ final class XattrIoctls {
         c.requireReadable();
         c.requireAdministrator();
         int nameBytes = c.u16(48);
-        if (nameBytes > MOST_NAME) {
+        if (nameBytes > MAX_NAME) {
             throw new FsException(Errno.EINVAL);
         }
-        int room = Math.min(CallerArray.clamp(c.u64(40)), MOST_FOUND);
+        int room = Math.min(CallerArray.clamp(c.u64(40)), MAX_FOUND);
         if (room == 0 || Long.compareUnsigned(c.u64(8), c.u64(0)) < 0) {
             return 0;
         }

@@ -20,7 +20,7 @@ import org.scoutfs.libc.NameText;
  */
 public final class MountUsers {
     private static final Path PROC = Path.of("/proc");
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     /** What a process has of it. */
     public enum Use {
@@ -87,8 +87,8 @@ public final class MountUsers {
 
     /** For a message: the first of them. */
     public static String text(List<User> users) {
-        String named = users.stream().limit(MOST_NAMED).map(User::toString).collect(Collectors.joining(", "));
-        return users.size() > MOST_NAMED ? named + " and " + (users.size() - MOST_NAMED) + " more" : named;
+        String named = users.stream().limit(MAX_NAMED).map(User::toString).collect(Collectors.joining(", "));
+        return users.size() > MAX_NAMED ? named + " and " + (users.size() - MAX_NAMED) + " more" : named;
     }
 
     private static @Nullable Use use(Path process, DeviceNumber device, Set<Path> namespaces) {

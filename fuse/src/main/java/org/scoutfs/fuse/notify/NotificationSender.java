@@ -22,10 +22,10 @@ import org.scoutfs.fuse.transport.FuseDevice;
  */
 public final class NotificationSender {
     /** Node ids in one PRUNE. */
-    private static final int MOST_PRUNED = 1024;
+    private static final int MAX_PRUNED = 1024;
 
     private static final int BODY = OutHeader.SIZE;
-    private static final int BYTES = BODY + Notify.PRUNE_NODES + MOST_PRUNED * 8;
+    private static final int BYTES = BODY + Notify.PRUNE_NODES + MAX_PRUNED * 8;
 
     /** No process has memory there. */
     private static final long UNREADABLE = 4096;
@@ -72,8 +72,8 @@ public final class NotificationSender {
         long[] all = LongStream.of(inos)
                 .flatMap(ino -> LongStream.of(nodes.apply(ino)))
                 .toArray();
-        for (int from = 0; from < all.length; from += MOST_PRUNED) {
-            int count = Math.min(all.length - from, MOST_PRUNED);
+        for (int from = 0; from < all.length; from += MAX_PRUNED) {
+            int count = Math.min(all.length - from, MAX_PRUNED);
             message.set(JAVA_LONG, BODY + Notify.PRUNE_COUNT, count);
             message.set(JAVA_LONG, BODY + 8, 0);
             MemorySegment.copy(all, from, message, JAVA_LONG, BODY + Notify.PRUNE_NODES, count);

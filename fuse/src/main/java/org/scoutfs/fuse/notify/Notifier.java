@@ -21,9 +21,9 @@ public final class Notifier implements AutoCloseable {
      * A stuck notification keeps its thread; each is stuck behind another request, and beyond so many tasks wait in a
      * queue.
      */
-    private static final int MOST_THREADS = 256;
+    private static final int MAX_THREADS = 256;
 
-    private static final int MOST_IDLE = 4;
+    private static final int MAX_IDLE = 4;
     private static final System.Logger LOG = System.getLogger(Notifier.class.getName());
 
     private final FuseDevice device;
@@ -86,7 +86,7 @@ public final class Notifier implements AutoCloseable {
             tasks.addLast(task);
             if (idle >= tasks.size()) {
                 wanted.signal();
-            } else if (total < MOST_THREADS) {
+            } else if (total < MAX_THREADS) {
                 threads.platform("fuse-notify-" + nextName++, this::work);
                 total++;
             } else if (tasks.size() == 1) {
@@ -164,7 +164,7 @@ public final class Notifier implements AutoCloseable {
         lock.lock();
         try {
             while (tasks.isEmpty() && !closed) {
-                if (idle >= MOST_IDLE) {
+                if (idle >= MAX_IDLE) {
                     return null;
                 }
                 idle++;

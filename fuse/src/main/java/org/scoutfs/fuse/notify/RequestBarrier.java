@@ -30,7 +30,7 @@ public final class RequestBarrier {
     private static final long FIRST = 1L << 62;
 
     /** All readers may be waiting, or the queue may stay full: the cluster does not wait for longer. */
-    private static final long PATIENCE_NANOS = 2_000_000_000;
+    private static final long TIMEOUT_NANOS = 2_000_000_000;
 
     /** Without a marker: requests get to a reader within this time, unless the host is overloaded. */
     private static final long QUIET_NANOS = 2_000_000;
@@ -91,7 +91,7 @@ public final class RequestBarrier {
      *     moment
      */
     public void await(long[] inos, LongSupplier arrivals) {
-        long deadline = clock.nanoTime() + PATIENCE_NANOS;
+        long deadline = clock.nanoTime() + TIMEOUT_NANOS;
         // With io_uring each processor has a queue of its own.
         Result result = terms.has(InitFlag.OVER_IO_URING) ? Result.NO_MARKER : passAll(inos, deadline);
         if (result == Result.NO_MARKER) {
@@ -106,7 +106,7 @@ public final class RequestBarrier {
                     System.Logger.Level.WARNING,
                     "requests of the kernel were not read for {0} s; stores into a mapping of inode {1} may reach other"
                             + " mounts late",
-                    PATIENCE_NANOS / 1_000_000_000,
+                    TIMEOUT_NANOS / 1_000_000_000,
                     Long.toUnsignedString(inos[0]));
         }
     }

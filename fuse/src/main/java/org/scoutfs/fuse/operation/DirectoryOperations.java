@@ -36,7 +36,7 @@ public final class DirectoryOperations {
      * Of names. From its cache the kernel gives entries one by one, which for a long listing takes longer than whole
      * replies.
      */
-    private static final long MOST_KEPT_BYTES = 64 << 10;
+    private static final long MAX_KEPT_BYTES = 64 << 10;
 
     private final Session session;
     private final Grants grants;
@@ -47,7 +47,7 @@ public final class DirectoryOperations {
     }
 
     int opendir(Exchange x) throws FsException {
-        boolean small = session.vfs.getattr(x.ino()).size() <= MOST_KEPT_BYTES;
+        boolean small = session.vfs.getattr(x.ino()).size() <= MAX_KEPT_BYTES;
         OpenFile file = session.vfs.open(x.caller(), x.ino(), x.request().int32(OpenIn.FLAGS));
         boolean remembered = session.vfs.remembersRepeatedReads(file);
         boolean kept = small && !remembered && mayBeKept(x);

@@ -53,7 +53,7 @@ final class ProcessMemory implements CallerMemory {
         }
         CallerThread.beforeBlocking();
         for (long done = 0; done < bytes; ) {
-            long piece = Math.min(MemoryCopies.MOST_BYTES, bytes - done);
+            long piece = Math.min(MemoryCopies.MAX_BYTES, bytes - done);
             copyPiece(address + done, own.asSlice(done, piece), write);
             done += piece;
         }

@@ -29,7 +29,7 @@ public final class SlowOperations {
     private static final System.Logger LOG = System.getLogger(SlowOperations.class.getName());
 
     /** Shares below one in so many are not worth their words. */
-    private static final int LEAST_SHARE = 50;
+    private static final int MIN_SHARE = 50;
 
     private final HostClock clock;
     private final LogRate rate;
@@ -99,7 +99,7 @@ public final class SlowOperations {
         List<String> parts = new ArrayList<>();
         for (WaitCause cause : causes) {
             long share = shares.getOrDefault(cause, 0L);
-            if (share > total / LEAST_SHARE) {
+            if (share > total / MIN_SHARE) {
                 parts.add(seconds(share) + " for " + name(cause, x.waited()));
             }
         }
@@ -107,7 +107,7 @@ public final class SlowOperations {
                 + " (process " + caller.pid() + ", user "
                 + Integer.toUnsignedString(x.request().uid()) + ") took "
                 + seconds(total) + (parts.isEmpty() ? "" : ", waited " + String.join(", ", parts))
-                + (rest > total / LEAST_SHARE ? "; " + seconds(rest) + " without waiting" : "");
+                + (rest > total / MIN_SHARE ? "; " + seconds(rest) + " without waiting" : "");
     }
 
     private static String name(WaitCause cause, @Nullable WaitTimes times) {

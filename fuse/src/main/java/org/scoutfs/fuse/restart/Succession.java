@@ -117,13 +117,13 @@ public final class Succession implements RequestWatch {
      * Brings the mount to a state in which this process can end without any loss, and leaves it so: the caller ends the
      * process, or calls {@link #goOn}.
      *
-     * @param patienceNanos for how long programs may be held for that
+     * @param timeoutNanos for how long programs may be held for that
      * @throws FsException ETIMEDOUT with what has taken too long; the mount goes on
      */
-    public void handOver(long patienceNanos) throws FsException {
+    public void handOver(long timeoutNanos) throws FsException {
         // While programs go on: the last commit is then a small one.
-        commit(host.clock().nanoTime() + Math.max(patienceNanos, FIRST_COMMIT_NANOS));
-        long deadline = host.clock().nanoTime() + patienceNanos;
+        commit(host.clock().nanoTime() + Math.max(timeoutNanos, FIRST_COMMIT_NANOS));
+        long deadline = host.clock().nanoTime() + timeoutNanos;
         boolean done = false;
         try {
             // Each step may need what the later ones hold.

@@ -55,8 +55,8 @@ final class Courtesy implements AutoCloseable {
     /** Penalties after which another one would be the first again. */
     private static final int AGAIN = 4;
 
-    private static final long LEAST_PENALTY_NANOS = 25_000_000;
-    private static final long MOST_PENALTY_NANOS = 400_000_000;
+    private static final long MIN_PENALTY_NANOS = 25_000_000;
+    private static final long MAX_PENALTY_NANOS = 400_000_000;
 
     private final HostClock clock;
     private final Counter starved;
@@ -151,7 +151,7 @@ final class Courtesy implements AutoCloseable {
         private long seen;
 
         private int still;
-        private long penaltyNanos = LEAST_PENALTY_NANOS;
+        private long penaltyNanos = MIN_PENALTY_NANOS;
 
         private Turn() {
             last = clock.nanoTime() - FAST_NANOS;
@@ -202,7 +202,7 @@ final class Courtesy implements AutoCloseable {
             starved.increment();
             long now = clock.nanoTime();
             boolean again = now - notBefore < AGAIN * penaltyNanos;
-            penaltyNanos = again ? Math.min(MOST_PENALTY_NANOS, 2 * penaltyNanos) : LEAST_PENALTY_NANOS;
+            penaltyNanos = again ? Math.min(MAX_PENALTY_NANOS, 2 * penaltyNanos) : MIN_PENALTY_NANOS;
             notBefore = now + penaltyNanos;
         }
 

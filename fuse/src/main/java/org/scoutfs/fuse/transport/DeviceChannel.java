@@ -19,10 +19,10 @@ import org.scoutfs.libc.PageMemory;
 public final class DeviceChannel implements Source, Port {
     static final int START = Wire.PAGE_BYTES - Wire.InHeader.SIZE - Wire.WriteIn.SIZE;
 
-    private static final long PATIENCE_NANOS = 1_000_000;
+    private static final long TIMEOUT_NANOS = 1_000_000;
 
     private final FuseDevice device;
-    private final @Nullable HostClock patience;
+    private final @Nullable HostClock timeout;
     private final @Nullable RequestSlots slots;
     private final MemorySegment requestMemory;
     private final MemorySegment replyMemory;
@@ -37,7 +37,7 @@ public final class DeviceChannel implements Source, Port {
 
     /**
      * @param slots null if the mount ends with this process
-     * @param patience for a mount whose other requests come elsewhere: what comes here can wait a millisecond. After a
+     * @param timeout for a mount whose other requests come elsewhere: what comes here can wait a millisecond. After a
      *     FORGET more are let come together, which then are one message, and the kernel need not wake this reader for
      *     each
      */
@@ -47,10 +47,10 @@ public final class DeviceChannel implements Source, Port {
             int index,
             int maxWriteBytes,
             @Nullable RequestSlots slots,
-            @Nullable HostClock patience) {
+            @Nullable HostClock timeout) {
         this.slots = slots;
         this.device = device;
-        this.patience = patience;
+        this.timeout = timeout;
         requestMemory = slots == null ? PageMemory.map(requestBytes(maxWriteBytes)) : slots.take();
         replyMemory = PageMemory.map(ReplyBuffer.memoryFor(maxWriteBytes));
         request = new Request(requestMemory, START);
@@ -89,9 +89,9 @@ public final class DeviceChannel implements Source, Port {
             exchange.inherits(request.unique());
             return inherited;
         }
-        if (patience != null && exchange.inFlight().type().has(RequestKind.Trait.FORGETS)) {
+        if (timeout != null && exchange.inFlight().type().has(RequestKind.Trait.FORGETS)) {
             try {
-                patience.sleep(PATIENCE_NANOS);
+                timeout.sleep(TIMEOUT_NANOS);
             } catch (InterruptedException ignored) {
                 // The next wait is in the kernel, which does not care.
             }

@@ -33,12 +33,12 @@ import org.scoutfs.libc.Platform;
  */
 public final class ParkedRequests {
     /** Of the entries of one queue. */
-    public static final int MOST_OF_QUEUE = RingQueue.ENTRIES / 4 * 3;
+    public static final int MAX_OF_QUEUE = RingQueue.ENTRIES / 4 * 3;
 
     /** Of those that are copied. */
-    static final int MOST_COPIED = 16_384;
+    static final int MAX_COPIED = 16_384;
 
-    static final long MOST_COPIED_BYTES = 64L << 20;
+    static final long MAX_COPIED_BYTES = 64L << 20;
 
     /**
      * Callers that were killed do not say so if the kernel asks in the background, and time passes; so a reader looks.
@@ -48,7 +48,7 @@ public final class ParkedRequests {
     /** How long an error that ended a wait is kept for the questions that the kernel repeats at once, and how many. */
     private static final long FAILURE_NANOS = 5_000_000_000L;
 
-    private static final int MOST_FAILURES = 1024;
+    private static final int MAX_FAILURES = 1024;
 
     private static final System.Logger LOG = System.getLogger(ParkedRequests.class.getName());
 
@@ -179,11 +179,11 @@ public final class ParkedRequests {
     @GuardedBy("lock")
     private void checkRoom(Parked parked) throws FsException {
         String reason = "";
-        if (parked.queue >= 0 && ofQueue.getOrDefault(parked.queue, 0) >= MOST_OF_QUEUE) {
-            reason = MOST_OF_QUEUE + " requests from processor " + parked.queue
+        if (parked.queue >= 0 && ofQueue.getOrDefault(parked.queue, 0) >= MAX_OF_QUEUE) {
+            reason = MAX_OF_QUEUE + " requests from processor " + parked.queue
                     + " wait for offline data or file locks; the other entries of its queue are for requests that do"
                     + " not wait";
-        } else if (parked.queue < 0 && (copied >= MOST_COPIED || copiedBytes + parked.bytes > MOST_COPIED_BYTES)) {
+        } else if (parked.queue < 0 && (copied >= MAX_COPIED || copiedBytes + parked.bytes > MAX_COPIED_BYTES)) {
             reason = copied + " requests with " + copiedBytes + " bytes wait for offline data or file locks";
         } else if (parked.fill && fills >= mostFills) {
             reason = fills + " page faults wait for offline data; more could keep the kernel from reading ahead";
@@ -298,7 +298,7 @@ public final class ParkedRequests {
             count(parked, -1);
             if (parked.fill && parked.errno != 0 && parked.errno != Errno.EINTR.number()) {
                 forgetOldFailures();
-                if (failures.size() < MOST_FAILURES) {
+                if (failures.size() < MAX_FAILURES) {
                     InFlight.View view = parked.view;
                     failures.add(new Failure(view.pid(), view.node(), view.start(), parked.errno, clock.nanoTime()));
                 }

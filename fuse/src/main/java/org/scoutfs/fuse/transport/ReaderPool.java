@@ -26,7 +26,7 @@ import org.scoutfs.host.HostThreads;
  * {@code fuse_readers_exhausted} moves.
  */
 class ReaderPool {
-    private static final int MOST_SPARES = 16;
+    private static final int MAX_SPARES = 16;
     private static final System.Logger LOG = System.getLogger(ReaderPool.class.getName());
 
     private final String name;
@@ -192,7 +192,7 @@ class ReaderPool {
                 serving++;
                 return true;
             }
-            if (dismissible && spares >= MOST_SPARES) {
+            if (dismissible && spares >= MAX_SPARES) {
                 // Counted as serving until exited() takes it out.
                 serving++;
                 return false;

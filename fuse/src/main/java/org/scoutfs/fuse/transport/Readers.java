@@ -19,7 +19,7 @@ import org.scoutfs.host.HostClock;
  */
 public final class Readers implements ReaderList {
     /** All waiters of a file are woken at once, and then may wait for its lock one after the other. */
-    private static final int MOST_PARKED_READERS = 32;
+    private static final int MAX_PARKED_READERS = 32;
 
     private final CopyOnWriteArrayList<Reader> all = new CopyOnWriteArrayList<>();
     private final List<ReaderPool> pools = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class Readers implements ReaderList {
                         anchor),
                 all,
                 1,
-                Math.min(limit, MOST_PARKED_READERS),
+                Math.min(limit, MAX_PARKED_READERS),
                 // one that has offered entries of a queue has to stay
                 !rings,
                 clock,

@@ -24,7 +24,7 @@ import org.scoutfs.fuse.protocol.Wire.OutHeader;
  */
 public final class RingEntry implements Port {
     private static final int ARGUMENTS = 128;
-    private static final int MOST_ARGUMENTS = 128;
+    private static final int MAX_ARGUMENTS = 128;
     static final int COMMIT_ID = 264;
     static final int PAYLOAD_BYTES = 272;
     private static final int HEADER_AREA = 288;
@@ -88,7 +88,7 @@ public final class RingEntry implements Port {
         }
         int length = memory.get(JAVA_INT, InHeader.LEN);
         int fixed = length - InHeader.SIZE - memory.get(JAVA_INT, PAYLOAD_BYTES);
-        if (fixed < 0 || fixed > MOST_ARGUMENTS) {
+        if (fixed < 0 || fixed > MAX_ARGUMENTS) {
             // Cannot be put together; not of the length that its header says.
             fixed = 0;
             length = InHeader.SIZE;

@@ -12,7 +12,7 @@ record Attr(SystemCalls.Stat stat, long validNanos) {
     private static final long SECOND = 1_000_000_000;
 
     /** Longer timeouts are cut to this, which no simulation outlasts. */
-    private static final long MOST_SECONDS = 1_000_000_000;
+    private static final long MAX_SECONDS = 1_000_000_000;
 
     /** Of a {@code struct fuse_attr_out}. */
     static Attr ofAttrOut(ByteBuffer out) {
@@ -34,7 +34,7 @@ record Attr(SystemCalls.Stat stat, long validNanos) {
     }
 
     static long timeout(long seconds, int nanos) {
-        return (seconds < 0 ? MOST_SECONDS : Math.min(seconds, MOST_SECONDS)) * SECOND
+        return (seconds < 0 ? MAX_SECONDS : Math.min(seconds, MAX_SECONDS)) * SECOND
                 + Math.min(Integer.toUnsignedLong(nanos), SECOND - 1);
     }
 

@@ -5,7 +5,7 @@ import org.scoutfs.error.FsException;
 
 /** One attempt to follow a path from the root of the mount ({@code struct nameidata}, fs/namei.c). */
 final class PathWalk {
-    private static final int MOST_LINKS = 40;
+    private static final int MAX_LINKS = 40;
 
     /** The last name of a path, not yet looked up, and its directory. */
     record Last(Dentry parent, String name) {
@@ -107,7 +107,7 @@ final class PathWalk {
 
     /** pick_link: the last name of the link's target. */
     Last throughLink(Last last, Inode link) throws FsException {
-        if (++links > MOST_LINKS) {
+        if (++links > MAX_LINKS) {
             throw new FsException(Errno.ELOOP);
         }
         return toLast(last.parent(), sb.reads.target(link));

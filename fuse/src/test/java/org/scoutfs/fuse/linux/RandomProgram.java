@@ -25,7 +25,7 @@ final class RandomProgram {
     private static final List<String> PARENTS = List.of("", "", "", "a/", "a/", "b/", "a/c/", "l/");
     private static final List<String> NAMES = List.of("f", "f", "f", "g", "g", "g", "h", "l", "a", "b", "c");
     private static final int NAMES_IN_MANY = 160;
-    private static final int MOST_OPEN = 5;
+    private static final int MAX_OPEN = 5;
 
     /** A call that is not yet made. */
     record Step(String text, Action action) {
@@ -87,9 +87,9 @@ final class RandomProgram {
         if (lot < 30) {
             return onName();
         } else if (lot < 65) {
-            return files.isEmpty() || (lot < 38 && files.size() < MOST_OPEN) ? openFile() : onFile(oneOf(files));
+            return files.isEmpty() || (lot < 38 && files.size() < MAX_OPEN) ? openFile() : onFile(oneOf(files));
         } else if (lot < 82) {
-            return directories.isEmpty() || (lot < 68 && directories.size() < MOST_OPEN)
+            return directories.isEmpty() || (lot < 68 && directories.size() < MAX_OPEN)
                     ? open(oneOf(DIRECTORIES), O_RDONLY | O_DIRECTORY, 0, directories)
                     : onDirectory(oneOf(directories));
         }
@@ -158,7 +158,7 @@ final class RandomProgram {
             case 12 -> does("ftruncate" + which + " " + offset, () -> calls.ftruncate(fd, offset));
             case 13 -> does("fsync" + which, () -> calls.fsync(fd));
             case 14 -> new Step("fstat" + which, () -> calls.fstat(fd));
-            case 15, 16 -> mappings.size() < MOST_OPEN ? map(fd, which) : onMapping(oneOf(mappings));
+            case 15, 16 -> mappings.size() < MAX_OPEN ? map(fd, which) : onMapping(oneOf(mappings));
             default ->
                 does(
                         "close" + which,

@@ -23,7 +23,7 @@ final class KernelRun {
     private static final long META_BYTES_PER_HOST = 2L << 30;
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long WELCOME_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     /** Of the programs of a host, in turn. */
     private static final List<Integer> USERS = List.of(0, Program.USER, 0, Program.USER + 1);
@@ -306,7 +306,7 @@ final class KernelRun {
                 return true;
             });
         }
-        cluster.together(bodies, PATIENCE_SECONDS);
+        cluster.together(bodies, TIMEOUT_SECONDS);
     }
 
     private void close() throws Exception {

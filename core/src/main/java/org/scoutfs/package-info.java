@@ -4,6 +4,7 @@
  *
  * <pre>
  *  12  mount bulk          builds every part, the composition root; trees of files in large batches
+ *      ioctl               numbers and structures of the ioctls
  *  11  vfs catalog         the API of all doors; what files are, kept outside of a volume
  *  10  fs                  inodes, directories, names, extents, attributes
  *   9  item                item cache and forest

@@ -1,5 +1,5 @@
 /**
- * Numbers and structures of the private ioctls (spec/interfaces/ioctls.md), for both sides: {@code fuse.ioctl} answers
+ * Numbers and structures of the private ioctls (spec/interfaces/ioctls.md), on floor 12. {@code fuse.ioctl} answers
  * them, {@code cli.ioctl} sends them. Nothing here has state or makes a system call.
  */
 @NullMarked

@@ -42,10 +42,11 @@ class CephFenceIT {
         dir = temporary.toRealPath();
         network = new StorageNetwork(dir);
         network.open();
+        // Over protocol v1, a client may send a command before it knows the fsid, and gets EPERM.
         Files.writeString(config(), """
             [global]
             fsid = 11111111-2222-3333-4444-555555555555
-            mon host = %2$s
+            mon host = v2:%2$s:3300
             public addr = %2$s
             auth cluster required = none
             auth service required = none
@@ -66,7 +67,7 @@ class CephFenceIT {
             """.formatted(dir, StorageNetwork.SERVER));
         succeed("""
             cd %s; mkdir mon
-            monmaptool --create --add a %s:6789 --fsid 11111111-2222-3333-4444-555555555555 monmap
+            monmaptool --create --addv a '[v2:%s:3300]' --fsid 11111111-2222-3333-4444-555555555555 monmap
             ceph-mon -i a --mkfs --monmap monmap
             """.formatted(dir, StorageNetwork.SERVER));
         network.serve(dir.resolve("mon.out"), "ceph-mon", "-c", config().toString(), "-i", "a", "-f");
@@ -118,11 +119,6 @@ class CephFenceIT {
         Programs.Result result = ceph("set -e; " + script);
         assertThat(result.exitCode()).as("%s: %s", script, result.output()).isZero();
         return result.output();
-    }
-
-    /** The client may fail before it has asked anything: "problem getting command descriptions". */
-    private void succeedAtLast(String command) {
-        await().atMost(WAIT).until(() -> ceph(command).exitCode() == 0);
     }
 
     private Programs.Result fence() throws IOException, InterruptedException {
@@ -229,8 +225,8 @@ class CephFenceIT {
 
     /** Ceph leaves the end of an entry as it is when the host is put on the list again. */
     private void replacesAnEntryThatWillEnd() throws Exception {
-        succeedAtLast("ceph osd blocklist rm " + StorageNetwork.VICTIM);
-        succeedAtLast("ceph osd blocklist add %s 100".formatted(StorageNetwork.VICTIM));
+        succeed("ceph osd blocklist rm " + StorageNetwork.VICTIM);
+        succeed("ceph osd blocklist add %s 100".formatted(StorageNetwork.VICTIM));
         fenceAtLast();
         String entry = succeed("ceph osd blocklist ls");
         int year = Integer.parseInt(entry.replaceAll("(?s).*:0/0 ([0-9]{4})-.*", "$1"));

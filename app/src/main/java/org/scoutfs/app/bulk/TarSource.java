@@ -162,7 +162,7 @@ final class TarSource {
         }
     }
 
-    /** Contents of the entry in hand. */
+    /** Contents of the current entry. */
     private final class Stream implements Contents {
         private final long size;
         private long position;

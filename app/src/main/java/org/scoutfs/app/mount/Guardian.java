@@ -2,11 +2,15 @@ package org.scoutfs.app.mount;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountedDevice;
@@ -26,7 +30,7 @@ import org.scoutfs.libc.NameText;
  * <p>An end of the daemon with all its threads closes the pipe to the shell. If a thread cannot end the pipe stays
  * open, and the kernel sends the shell a signal, since the thread that started it is dead: so {@link #start} is called
  * by a thread that lives as long as the daemon. A parent process would learn nothing, as a process counts as ended only
- * with its last thread. Where no program can ask the kernel for that signal the shell looks each second whether the
+ * with its last thread. Where no program can ask the kernel for that signal the shell polls each second whether the
  * daemon's first thread is dead.
  */
 final class Guardian implements AutoCloseable {
@@ -41,74 +45,10 @@ final class Guardian implements AutoCloseable {
 
     private static final int ANSWER_MS = 60_000;
 
-    /**
-     * Reads lines:
-     *
-     * <ul>
-     *   <li>{@code watch NUMBER:INODE}: the inode of the abort file tells a connection from a later one with the same
-     *       number;
-     *   <li>{@code next SCRIPT}: starts the next daemon, as a format for printf; none if it is empty;
-     *   <li>{@code wait}, {@code look}: a successor has the pipe too, and only the end of both counts; or not any more;
-     *   <li>{@code done}.
-     * </ul>
-     *
-     * Signals for a whole group of processes mean the daemon, which tells us. The third argument is empty, or what
-     * makes {@code read} stop waiting: then its status is neither 0 nor 1, that of the end of the pipe. A next daemon
-     * that has a guardian of its own kills this one; the exit statuses of others are those of {@link Successor}.
-     * SIGUSR2 ends the mount without another daemon: that is how {@code fence-local} does it.
-     */
-    private static final String SCRIPT = """
-        trap '' HUP INT QUIT TERM
-        connections= next= looks=$3
-        succeed() {
-            echo "scoutfs: daemon $2 is dead, another one is started" >&2
-            for attempt in 1 2 3; do
-                (
-                    trap - HUP INT QUIT TERM USR1 USR2
-                    export SCOUTFS_GUARDIAN=$$ SCOUTFS_PREDECESSOR=$2 SCOUTFS_ASKED=
-                    eval "$(printf "$next")"
-                ) < /dev/null >&2
-                case $? in
-                    0) exit 0 ;;
-                    75) break ;;
-                esac
-            done
-        }
-        end() {
-            trap '' USR1
-            [ -z "$next" ] || succeed "$@"
-            for c in $connections; do
-                file=$1/${c%:*}/abort
-                if [ "$(stat -c %i "$file" 2> /dev/null)" = "${c#*:}" ] && echo 1 > "$file"; then
-                    echo "scoutfs: daemon $2 is dead, its FUSE connection ${c%:*} is aborted" >&2
-                fi
-            done
-            exit 0
-        }
-        trap 'end "$@"' USR1
-        trap 'next=; end "$@"' USR2
-        echo ok
-        while :; do
-            read -r $looks verb word
-            case $? in
-                0) ;;
-                1) break ;;
-                *)
-                    [ -n "$looks" ] && read -r stat 2> /dev/null < "/proc/$2/stat" || break
-                    case ${stat##*) } in [ZX]*) break ;; esac
-                    continue ;;
-            esac
-            case $verb in
-                watch) connections="$connections $word" ;;
-                next) next=$word ;;
-                wait) trap '' USR1; looks= ;;
-                look) trap 'end "$@"' USR1; looks=$3 ;;
-                done) exit 0 ;;
-            esac
-            echo ok
-        done
-        end "$@"
-        """;
+    private static final String SCRIPT = "guardian.sh";
+
+    /** Read once: an upgrade may replace the jar before a guardian has to be started again. */
+    private static final String SCRIPT_TEXT = readScript();
 
     private final Path connections;
     private final Child shell;
@@ -163,7 +103,7 @@ final class Guardian implements AutoCloseable {
     }
 
     private static Guardian start(
-            Path connections, List<Integer> kept, List<String> before, String sh, String looks, long daemon)
+            Path connections, List<Integer> kept, List<String> before, String sh, String pollOption, long daemon)
             throws IOException {
         List<String> command = new ArrayList<>(before);
         if (Files.isExecutable(SETSID)) {
@@ -171,7 +111,7 @@ final class Guardian implements AutoCloseable {
             command.add(SETSID.toString());
         }
         command.addAll(List.of(
-                sh, "-c", "cd /\n" + SCRIPT, "scoutfs-guardian", connections.toString(), Long.toString(daemon), looks));
+                sh, "-c", SCRIPT_TEXT, "scoutfs-guardian", connections.toString(), Long.toString(daemon), pollOption));
         Child shell = Child.start(command, Map.of(), kept);
         if (shell.readLine(ANSWER_MS) == null) {
             shell.kill();
@@ -179,6 +119,18 @@ final class Guardian implements AutoCloseable {
             throw new IOException("the guardian of the daemon has ended");
         }
         return new Guardian(connections, shell);
+    }
+
+    /** Without its comments: it is an argument of the shell, which {@code ps} shows and {@code pgrep -f} searches. */
+    private static String readScript() {
+        try (InputStream file = Objects.requireNonNull(Guardian.class.getResourceAsStream(SCRIPT), SCRIPT)) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
+                    .collect(Collectors.joining("\n"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + SCRIPT + " from the jar of the command", e);
+        }
     }
 
     /** Aborts this connection too when the daemon is dead. */
@@ -214,7 +166,7 @@ final class Guardian implements AutoCloseable {
     }
 
     void watchDaemonAgain() throws IOException {
-        say("look");
+        say("resume");
     }
 
     long pid() {

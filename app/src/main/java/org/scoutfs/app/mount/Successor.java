@@ -30,6 +30,7 @@ import org.scoutfs.ledger.Takeover;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
+import org.scoutfs.net.ServerNetwork;
 
 /**
  * The start of a daemon that takes a living mount over: from a predecessor that has started it, or from one that is
@@ -56,7 +57,7 @@ final class Successor {
     private static final long DEATHS_SECONDS = Long.getLong("scoutfs.deaths_seconds", 60);
 
     /** A leader has a mount fenced 20 s after it has lost its connection, perhaps by a script that kills the daemon. */
-    private static final long IN_TOUCH_SECONDS = 18;
+    private static final long IN_TOUCH_SECONDS = ServerNetwork.RECONNECT_WAIT_MS / 1000 - 2;
 
     /** How long a mount that shuts down may take to leave the cluster. Programs wait meanwhile. */
     private static final long LEAVE_MS = 5_000;

@@ -27,7 +27,7 @@ import org.scoutfs.format.SuperBlock;
  */
 public final class SpaceDamage {
     /** A volume that changes so often between two looks is none that stands still. */
-    private static final int LOOKS = 3;
+    private static final int ATTEMPTS = 3;
 
     /** More than a list ever has: a damaged one may lead back to itself. */
     private static final int LIST_BLOCKS = 1 << 20;
@@ -48,7 +48,7 @@ public final class SpaceDamage {
     public @Nullable String find() {
         try {
             SuperBlock found = superBlocks.read();
-            for (int look = 0; look < LOOKS; look++) {
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 String damage = find(found);
                 SuperBlock now = superBlocks.read();
                 // Else what could not be read may have been used again.
@@ -65,17 +65,17 @@ public final class SpaceDamage {
 
     private @Nullable String find(SuperBlock from) throws FsException {
         List<LogTrees> logs = new ArrayList<>();
-        Look look = new Look();
+        Scan scan = new Scan();
         for (int i = 0; i < 2; i++) {
-            look.list("server_meta_avail[" + i + "]", from.serverMetaAvail(i));
-            look.list("server_meta_freed[" + i + "]", from.serverMetaFreed(i));
-            look.extents("meta_alloc[" + i + "]", from.metaAlloc(i));
+            scan.list("server_meta_avail[" + i + "]", from.serverMetaAvail(i));
+            scan.list("server_meta_freed[" + i + "]", from.serverMetaFreed(i));
+            scan.extents("meta_alloc[" + i + "]", from.metaAlloc(i));
         }
-        look.extents("data_alloc", from.dataAlloc());
-        look.tree("mounted_clients", from.mountedClients());
-        look.tree("log_merge", from.logMerge());
-        look.tree("srch_root", from.srchRoot());
-        look.at(
+        scan.extents("data_alloc", from.dataAlloc());
+        scan.tree("mounted_clients", from.mountedClients());
+        scan.tree("log_merge", from.logMerge());
+        scan.tree("srch_root", from.srchRoot());
+        scan.at(
                 "logs_root",
                 () -> trees.forEach(from.logsRoot(), Key.ZERO, Key.MAX, (key, seq, flags, block, offset, length) -> {
                     if (length == LogTrees.SIZE) {
@@ -85,12 +85,12 @@ public final class SpaceDamage {
                 }));
         for (LogTrees log : logs) {
             String name = "log trees %016x.%d ".formatted(log.rid(), log.nr());
-            look.list(name + "meta_avail", log.metaAvail());
-            look.list(name + "meta_freed", log.metaFreed());
-            look.extents(name + "data_avail", log.dataAvail());
-            look.extents(name + "data_freed", log.dataFreed());
+            scan.list(name + "meta_avail", log.metaAvail());
+            scan.list(name + "meta_freed", log.metaFreed());
+            scan.extents(name + "data_avail", log.dataAvail());
+            scan.extents(name + "data_freed", log.dataFreed());
         }
-        return look.damage;
+        return scan.damage;
     }
 
     private interface Reading {
@@ -98,7 +98,7 @@ public final class SpaceDamage {
     }
 
     /** Reads one structure after the other until one is damaged. */
-    private final class Look {
+    private final class Scan {
         private @Nullable String damage;
 
         void at(String name, Reading reading) throws FsException {

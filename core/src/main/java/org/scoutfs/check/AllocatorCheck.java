@@ -80,7 +80,7 @@ final class AllocatorCheck {
             report.problem(
                     "%s: total_nr %d and first_nr %d, the blocks hold %d and %d",
                     name, head.totalNr(), head.firstNr(), total, first);
-            report.mendable(new Damage.FreeCount(name, total, first));
+            report.repairable(new Damage.FreeCount(name, total, first));
         }
         if ((head.flags() & ~AllocListHead.FLAG_LOW) != 0) {
             report.problem("%s: unknown flags %x", name, head.flags());
@@ -153,7 +153,7 @@ final class AllocatorCheck {
             }
             if (total != totalLen) {
                 report.problem("%s: total_len %d, the extents hold %d", name, totalLen, total);
-                report.mendable(new Damage.FreeCount(name, total, 0));
+                report.repairable(new Damage.FreeCount(name, total, 0));
             }
         }
     }

@@ -89,7 +89,7 @@ public final class CheckReport {
     }
 
     /** The problem that was reported last, or a part of it, can be put right. */
-    void mendable(Damage damage) {
+    void repairable(Damage damage) {
         countedDamages++;
         keep(damage);
     }
@@ -100,10 +100,10 @@ public final class CheckReport {
      *
      * @param damage what is wrong then
      */
-    void renewable(Damage damage, Runnable look) {
+    void renewable(Damage damage, Runnable check) {
         long problemsBefore = problemCount;
         long countedBefore = countedDamages;
-        look.run();
+        check.run();
         long found = problemCount - problemsBefore - (countedDamages - countedBefore);
         if (found > 0) {
             renewableProblems += found;
@@ -205,7 +205,7 @@ public final class CheckReport {
             return damages.isEmpty() ? List.of() : List.of(List.copyOf(damages));
         }
         if (structureProblems != 0) {
-            return mendableStructures();
+            return repairableStructures();
         }
         boolean soundContents = contentProblems == separateProblems;
         List<List<Damage>> groups = new ArrayList<>();
@@ -223,7 +223,7 @@ public final class CheckReport {
      * One group: lists of free blocks before all that takes blocks from them, and counts when all that is counted has
      * been seen.
      */
-    private List<List<Damage>> mendableStructures() {
+    private List<List<Damage>> repairableStructures() {
         List<Damage> counts = some(damage -> damage instanceof Damage.FreeCount);
         List<Damage> blocks = some(damage -> damage instanceof Damage.FreeBlock);
         if (renewableProblems != 0 || structureProblems != counts.size() + blocks.size()) {

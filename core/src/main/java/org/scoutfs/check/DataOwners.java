@@ -40,7 +40,7 @@ final class DataOwners implements DataClaims {
                 report.dataIsUncertain("data blocks from %d on have two owners".formatted(claim.start()));
                 if (before.equals(MetaCheck.DATA_ALLOC) != claim.by().equals(MetaCheck.DATA_ALLOC)) {
                     long end = Math.min(next, claim.start() + claim.len());
-                    report.mendable(new Damage.FreeData(claim.start(), end - claim.start()));
+                    report.repairable(new Damage.FreeData(claim.start(), end - claim.start()));
                 }
             }
             if (claim.start() + claim.len() > next) {

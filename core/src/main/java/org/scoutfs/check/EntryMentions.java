@@ -71,7 +71,7 @@ final class EntryMentions {
         if (mode.isEmpty()) {
             report.problem("directory %d position %d: inode %d does not exist", place.dir(), place.pos(), first.ino());
             if (!entry.differ) {
-                report.mendable(new Damage.DeadEntry(place.dir(), place.pos(), first.ino()));
+                report.repairable(new Damage.DeadEntry(place.dir(), place.pos(), first.ino()));
             }
             return;
         }
@@ -81,7 +81,7 @@ final class EntryMentions {
                     "directory %d position %d: type %d, inode %d has mode %o",
                     place.dir(), place.pos(), entry.type, first.ino(), mode.getAsInt());
         } else if (!entry.differ && items == 2) {
-            report.mendable(new Damage.PartialEntry(place.dir(), place.pos(), first.ino()));
+            report.repairable(new Damage.PartialEntry(place.dir(), place.pos(), first.ino()));
         }
     }
 }

@@ -90,13 +90,13 @@ final class FsCheck implements ForestWalk.Visitor {
         } else {
             report.separate("item %s has a key that no such item has, expected %s", key, shape);
         }
-        report.mendable(new Damage.StrayItem(key, shape));
+        report.repairable(new Damage.StrayItem(key, shape));
     }
 
     private void rule(Key key, long hash) {
         if (hash != key.second()) {
             report.separate("quota rule %s: hash %x is not that of the rule, %x", key, key.second(), hash);
-            report.mendable(new Damage.QuotaRuleHash(key));
+            report.repairable(new Damage.QuotaRuleHash(key));
         }
     }
 

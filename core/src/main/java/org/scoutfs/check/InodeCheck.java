@@ -30,7 +30,7 @@ final class InodeCheck {
         references.inode(ino, inode.metaSeq(), type == DirentType.REGULAR ? inode.dataSeq() : -1, inode.nlink());
         if (ino >= superBlock.nextIno()) {
             report.separate("inode %d is not below next_ino %d", ino, superBlock.nextIno());
-            report.mendable(new Damage.NextIno(ino + 1));
+            report.repairable(new Damage.NextIno(ino + 1));
         }
         seq(ino, inode.metaSeq());
         seq(ino, inode.dataSeq());
@@ -55,8 +55,8 @@ final class InodeCheck {
             // Else an extent may be missing, whose contents are in an archive: with other numbers nobody would look for
             // them.
             if (inode.offlineBlocks() <= facts.offline) {
-                report.mendable(new Damage.InodeField(ino, Field.ONLINE_BLOCKS, facts.online));
-                report.mendable(new Damage.InodeField(ino, Field.OFFLINE_BLOCKS, facts.offline));
+                report.repairable(new Damage.InodeField(ino, Field.ONLINE_BLOCKS, facts.online));
+                report.repairable(new Damage.InodeField(ino, Field.OFFLINE_BLOCKS, facts.offline));
             }
         }
         if ((inode.flags() & InodeItem.FLAG_RETENTION) != 0 && superBlock.formatVersion() < 2) {
@@ -70,7 +70,7 @@ final class InodeCheck {
         int known = flags & (InodeItem.FLAG_TRUNCATE | InodeItem.FLAG_RETENTION);
         if (flags != known) {
             report.separate("inode %d: unknown flags %x", ino, flags & ~known);
-            report.mendable(new Damage.InodeField(ino, Field.FLAGS, known));
+            report.repairable(new Damage.InodeField(ino, Field.FLAGS, known));
         }
     }
 
@@ -83,12 +83,12 @@ final class InodeCheck {
     private void directory(InodeFacts facts, InodeItem inode) {
         if (Long.compareUnsigned(inode.nextReaddirPos(), Limits.FIRST_DIRENT_POS) < 0) {
             report.separate("directory %d: next_readdir_pos is %d", facts.ino, inode.nextReaddirPos());
-            report.mendable(new Damage.InodeField(facts.ino, Field.NEXT_READDIR_POS, Limits.FIRST_DIRENT_POS));
+            report.repairable(new Damage.InodeField(facts.ino, Field.NEXT_READDIR_POS, Limits.FIRST_DIRENT_POS));
         }
         if (inode.size() != facts.entriesBytes) {
             report.separate(
                     "directory %d: size %d, its names have %d bytes", facts.ino, inode.size(), facts.entriesBytes);
-            report.mendable(new Damage.InodeField(facts.ino, Field.SIZE, facts.entriesBytes));
+            report.repairable(new Damage.InodeField(facts.ino, Field.SIZE, facts.entriesBytes));
         }
         if (inode.nlink() != 0 && !directories.reachRoot(facts.ino, facts.parent)) {
             report.separate("directory %d cannot be reached from the root", facts.ino);
@@ -109,7 +109,7 @@ final class InodeCheck {
         if (type == DirentType.DIRECTORY && !unlinked && inode.nlink() != 2 + facts.subdirectories) {
             report.separate(
                     "directory %d: nlink %d with %d subdirectories", facts.ino, inode.nlink(), facts.subdirectories);
-            report.mendable(new Damage.InodeField(facts.ino, Field.NLINK, 2 + facts.subdirectories));
+            report.repairable(new Damage.InodeField(facts.ino, Field.NLINK, 2 + facts.subdirectories));
         }
     }
 
@@ -120,7 +120,7 @@ final class InodeCheck {
             return;
         }
         report.separate("inode %d: nlink %d, it has %d backrefs", facts.ino, inode.nlink(), facts.backrefs);
-        report.mendable(
+        report.repairable(
                 nameless
                         ? new Damage.NamelessInode(facts.ino)
                         : new Damage.InodeField(facts.ino, Field.NLINK, facts.backrefs));

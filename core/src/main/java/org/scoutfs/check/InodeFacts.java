@@ -80,7 +80,7 @@ final class InodeFacts {
                     .formatted(ino, start, len, extent.blkno(), extent.flags());
             if (len == 0 || (extent.blkno() == 0 && extent.flags() == 0)) {
                 report.separate("%s", problem);
-                report.mendable(new Damage.EmptyExtent(key));
+                report.repairable(new Damage.EmptyExtent(key));
             } else {
                 report.found(problem);
             }

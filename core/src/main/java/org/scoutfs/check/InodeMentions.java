@@ -78,21 +78,21 @@ final class InodeMentions {
         inodes.forEach((ino, inode) -> {
             report(ino, inode, report);
             if (inode.exists || !inode.remains) {
-                mend(ino, inode, report);
+                offerRepair(ino, inode, report);
             }
         });
     }
 
     /** An orphan item that is missing stays so: with it the next mount would delete the file. */
-    private static void mend(long ino, Mentions inode, CheckReport report) {
-        mend(inode, ino, Types.META_SEQ, inode.metaSeq, inode.metaIndex, report);
-        mend(inode, ino, Types.DATA_SEQ, inode.dataSeq, inode.dataIndex, report);
+    private static void offerRepair(long ino, Mentions inode, CheckReport report) {
+        offerRepair(inode, ino, Types.META_SEQ, inode.metaSeq, inode.metaIndex, report);
+        offerRepair(inode, ino, Types.DATA_SEQ, inode.dataSeq, inode.dataIndex, report);
         if (inode.orphan && (inode.nlink > 0 || !inode.exists)) {
-            report.mendable(new Damage.IndexItem(Keys.orphan(ino), false));
+            report.repairable(new Damage.IndexItem(Keys.orphan(ino), false));
         }
     }
 
-    private static void mend(Mentions inode, long ino, int type, long wanted, long latest, CheckReport report) {
+    private static void offerRepair(Mentions inode, long ino, int type, long wanted, long latest, CheckReport report) {
         List<Key> found = new ArrayList<>(
                 inode.others.stream().filter(key -> key.type() == type).toList());
         if (latest != -1) {
@@ -100,9 +100,9 @@ final class InodeMentions {
         }
         Key right = Keys.inodeIndex(type, wanted, ino);
         if (wanted != -1 && !found.remove(right)) {
-            report.mendable(new Damage.IndexItem(right, true));
+            report.repairable(new Damage.IndexItem(right, true));
         }
-        found.forEach(key -> report.mendable(new Damage.IndexItem(key, false)));
+        found.forEach(key -> report.repairable(new Damage.IndexItem(key, false)));
     }
 
     private static void report(long ino, Mentions inode, CheckReport report) {

@@ -70,9 +70,9 @@ final class LogTreesCheck {
         volume.srch().file(name + "srch_file", log.srchFile(), true, true);
     }
 
-    private void space(LogTrees log, String field, Consumer<String> look) {
+    private void space(LogTrees log, String field, Consumer<String> check) {
         String name = name(log) + field;
-        volume.report().renewable(new Damage.FreeSpace(name, log.rid(), log.nr()), () -> look.accept(name));
+        volume.report().renewable(new Damage.FreeSpace(name, log.rid(), log.nr()), () -> check.accept(name));
     }
 
     /** Whether there is a bloom block that can be read. */

@@ -104,8 +104,8 @@ final class MetaCheck {
         volume.checkFlags(DATA_ALLOC, superBlock.dataAlloc().flags(), AllocExtentRoot.FLAG_LOW);
     }
 
-    private void central(String name, Consumer<String> look) {
-        volume.report().renewable(new Damage.FreeSpace(name, 0, 0), () -> look.accept(name));
+    private void central(String name, Consumer<String> check) {
+        volume.report().renewable(new Damage.FreeSpace(name, 0, 0), () -> check.accept(name));
     }
 
     private void mountedClients() {

@@ -110,7 +110,7 @@ final class MetaSpace {
             boolean listed = loser.endsWith(AllocatorCheck.ENTRY);
             String suffix = listed ? AllocatorCheck.ENTRY : AllocatorCheck.EXTENT;
             String allocator = loser.substring(0, loser.length() - suffix.length());
-            report.mendable(new Damage.FreeBlock(allocator, listed, blkno));
+            report.repairable(new Damage.FreeBlock(allocator, listed, blkno));
         }
     }
 

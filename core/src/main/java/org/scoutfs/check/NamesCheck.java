@@ -64,7 +64,7 @@ final class NamesCheck {
             report.problem("directory %d: entry at position %d, next_readdir_pos is %d", dir, pos, next);
         } else if (Long.compareUnsigned(pos, next) >= 0) {
             report.separate("directory %d: entry at position %d, next_readdir_pos is %d", dir, pos, next);
-            report.mendable(new Damage.InodeField(dir, Damage.Field.NEXT_READDIR_POS, pos + 1));
+            report.repairable(new Damage.InodeField(dir, Damage.Field.NEXT_READDIR_POS, pos + 1));
         }
     }
 

@@ -61,7 +61,7 @@ final class Reading {
             report.problem(
                     "inode_count %d and deltas %d, there are %d inodes",
                     superBlock.inodeCount(), deltas, report.inodes());
-            report.mendable(new Damage.InodeCount(report.inodes() - deltas));
+            report.repairable(new Damage.InodeCount(report.inodes() - deltas));
         }
         return space.lost();
     }

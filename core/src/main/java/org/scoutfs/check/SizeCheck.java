@@ -24,13 +24,13 @@ final class SizeCheck {
         }
         if (type != null && facts.symlinkBytes != 0) {
             report.separate("inode %d has the target of a symbolic link and is none", facts.ino);
-            report.mendable(new Damage.SymlinkTarget(facts.ino));
+            report.repairable(new Damage.SymlinkTarget(facts.ino));
         }
         if (type == DirentType.REGULAR) {
             file(facts, inode);
         } else if (type != null && type != DirentType.DIRECTORY && inode.size() != 0) {
             report.separate("inode %d: size %d, and it has no contents", facts.ino, inode.size());
-            report.mendable(new Damage.InodeField(facts.ino, Field.SIZE, 0));
+            report.repairable(new Damage.InodeField(facts.ino, Field.SIZE, 0));
         }
     }
 
@@ -46,7 +46,7 @@ final class SizeCheck {
                 "symlink %d: size %d, its parts have %d bytes".formatted(facts.ino, inode.size(), facts.symlinkBytes);
         if (whole) {
             report.separate("%s", problem);
-            report.mendable(new Damage.InodeField(facts.ino, Field.SIZE, facts.symlinkBytes));
+            report.repairable(new Damage.InodeField(facts.ino, Field.SIZE, facts.symlinkBytes));
         } else {
             report.found(problem);
         }
@@ -62,7 +62,7 @@ final class SizeCheck {
         long blocks = size < 0 ? 0 : (size >>> BLOCK_SHIFT) + ((size & ((1 << BLOCK_SHIFT) - 1)) == 0 ? 0 : 1);
         if (size < 0 || (facts.contentsEnd() > blocks && (inode.flags() & InodeItem.FLAG_TRUNCATE) == 0)) {
             report.separate("inode %d: size %d, its contents have %d blocks", facts.ino, size, facts.contentsEnd());
-            report.mendable(new Damage.FileSize(
+            report.repairable(new Damage.FileSize(
                     facts.ino, Math.min(facts.contentsEnd(), Long.MAX_VALUE >>> BLOCK_SHIFT) << BLOCK_SHIFT));
         }
     }

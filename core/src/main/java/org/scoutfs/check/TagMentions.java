@@ -56,11 +56,11 @@ final class TagMentions {
                     "totals are %s, the attributes sum up to %s", some(found.entrySet()), some(wanted.entrySet()));
             Set<Key> keys = new TreeSet<>(found.keySet());
             keys.addAll(wanted.keySet());
-            keys.forEach(key -> report.mendable(new Damage.Total(key, lacks(key))));
+            keys.forEach(key -> report.repairable(new Damage.Total(key, lacks(key))));
         }
         if (!indx.isEmpty()) {
             report.problem("%d indx items, the attributes want %d", indxItems, indxWanted);
-            indx.forEach((key, surplus) -> report.mendable(new Damage.IndexItem(key, surplus < 0)));
+            indx.forEach((key, surplus) -> report.repairable(new Damage.IndexItem(key, surplus < 0)));
         }
         Set<SrchEntry> missing = new TreeSet<>(srchWanted);
         missing.removeAll(srch);

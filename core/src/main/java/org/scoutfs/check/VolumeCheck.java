@@ -124,7 +124,7 @@ public final class VolumeCheck {
             BitSet lost = reading.first(report, tally, dataSpace);
             new LostBlocks(meta, superBlock.fsid()).report(lost, report);
             if (!lost.isEmpty()) {
-                report.mendable(new Damage.LostBlocks(lost));
+                report.repairable(new Damage.LostBlocks(lost));
             }
             new Explanation(reading, limits, report).explain(tally, dataSpace);
         }

@@ -60,9 +60,9 @@ public final class VolumeScrub implements AutoCloseable {
     private static final int ATTEMPTS = 1000;
 
     /** Fixed blocks are written while they are read. What is still wrong after so many looks is wrong. */
-    private static final int LOOKS = 10;
+    private static final int POLLS = 10;
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
      * What came of a piece.
@@ -79,7 +79,7 @@ public final class VolumeScrub implements AutoCloseable {
 
     /** Looks at something below a super block and says what comes next. */
     @FunctionalInterface
-    private interface Look {
+    private interface Step {
         ScrubPlace at(SuperBlock superBlock, CheckReport report) throws FsException;
     }
 
@@ -184,10 +184,10 @@ public final class VolumeScrub implements AutoCloseable {
 
     private List<String> fixedBlocks() throws IOException, InterruptedException {
         Set<String> always = new LinkedHashSet<>();
-        for (int look = 0; look < LOOKS; look++) {
+        for (int poll = 0; poll < POLLS; poll++) {
             CheckReport report = new CheckReport();
             new FixedBlocksCheck(meta, data, report).run();
-            if (look == 0) {
+            if (poll == 0) {
                 always.addAll(report.problems());
             } else {
                 always.retainAll(new HashSet<>(report.problems()));
@@ -195,7 +195,7 @@ public final class VolumeScrub implements AutoCloseable {
             if (always.isEmpty()) {
                 break;
             }
-            host.clock().sleep(LOOK_NANOS);
+            host.clock().sleep(POLL_NANOS);
         }
         return List.copyOf(always);
     }
@@ -229,7 +229,7 @@ public final class VolumeScrub implements AutoCloseable {
     }
 
     /** Looks until a piece is what one commit has left, apart from damaged blocks. */
-    private Piece piece(ScrubPlace at, Look look) throws FsException {
+    private Piece piece(ScrubPlace at, Step step) throws FsException {
         Set<BlockReference> before = new HashSet<>();
         Map<BlockReference, String> damaged = new HashMap<>();
         ScrubPlace next = at.nextStage();
@@ -238,7 +238,7 @@ public final class VolumeScrub implements AutoCloseable {
             CheckReport report = new CheckReport();
             SuperBlock superBlock = superBlocks.read();
             remember(superBlock);
-            next = next(look, superBlock, report, at);
+            next = next(step, superBlock, report, at);
             // The super block of this attempt is younger than the reads of those before: it still leads to the block.
             unreadable.forEach((ref, why) -> {
                 if (!before.add(ref)) {
@@ -253,9 +253,9 @@ public final class VolumeScrub implements AutoCloseable {
         return new Piece(next, new ArrayList<>(damaged.values()), false);
     }
 
-    private static ScrubPlace next(Look look, SuperBlock superBlock, CheckReport report, ScrubPlace at) {
+    private static ScrubPlace next(Step step, SuperBlock superBlock, CheckReport report, ScrubPlace at) {
         try {
-            return look.at(superBlock, report);
+            return step.at(superBlock, report);
         } catch (FsException e) {
             // A tree that leads to the others: whoever looks at that says so.
             return at.nextStage();

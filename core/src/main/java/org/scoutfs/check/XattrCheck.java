@@ -104,7 +104,7 @@ final class XattrCheck {
         byte[] value = Arrays.copyOfRange(all, XattrHeader.SIZE + header.nameLen(), all.length);
         if (Hashes.xattrNameHash(name) != key.second()) {
             report.separate("xattr %s: hash is not that of its name", key);
-            report.mendable(new Damage.XattrHash(key));
+            report.repairable(new Damage.XattrHash(key));
         }
         if (!names.add(ByteBuffer.wrap(name))) {
             report.problem("xattr %s: the inode has this name twice", key);
@@ -147,7 +147,7 @@ final class XattrCheck {
     void inode(long ino, InodeItem inode) {
         if (any && Long.compareUnsigned(greatestId, inode.nextXattrId()) >= 0) {
             report.separate("inode %d: xattr id %d, next_xattr_id is %d", ino, greatestId, inode.nextXattrId());
-            report.mendable(new Damage.InodeField(ino, Damage.Field.NEXT_XATTR_ID, greatestId + 1));
+            report.repairable(new Damage.InodeField(ino, Damage.Field.NEXT_XATTR_ID, greatestId + 1));
         }
         if (partlyDeleted != null && inode.nlink() != 0) {
             report.problem("xattr %s: the parts before it are missing", partlyDeleted);

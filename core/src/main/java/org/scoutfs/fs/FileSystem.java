@@ -179,10 +179,10 @@ public final class FileSystem {
     }
 
     /** The size of an inode, told while its cluster lock is held; ENOENT. */
-    public void readSize(long ino, PageFill told) throws FsException {
+    public void readSize(long ino, PageFill fill) throws FsException {
         lookup.read(ino, (inode, item, group) -> {
-            told.begun();
-            told.done(item.size());
+            fill.begun();
+            fill.done(item.size());
             return inode;
         });
     }

@@ -51,7 +51,7 @@ final class InodeNumbers {
         private boolean asking;
 
         long take(int perLock) throws FsException {
-            boolean told = false;
+            boolean reported = false;
             while (true) {
                 synchronized (this) {
                     if (left == 0 && spareCount > 0) {
@@ -66,7 +66,7 @@ final class InodeNumbers {
                         }
                         return takeNext(perLock);
                     }
-                    if (told) {
+                    if (reported) {
                         if (asking) {
                             waitForAnswer();
                             continue;
@@ -74,10 +74,10 @@ final class InodeNumbers {
                         asking = true;
                     }
                 }
-                if (told) {
+                if (reported) {
                     ask();
                 } else {
-                    told = true;
+                    reported = true;
                     CallerThread.beforeBlocking();
                 }
             }

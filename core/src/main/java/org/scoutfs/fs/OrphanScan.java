@@ -135,7 +135,7 @@ public final class OrphanScan {
             if (stopped) {
                 break;
             }
-            Deletion.Outcome outcome = pass.look(ino);
+            Deletion.Outcome outcome = pass.check(ino);
             if (outcome == Deletion.Outcome.DONE || outcome == Deletion.Outcome.LATER) {
                 deletion.forgetUsedElsewhere(ino);
             }
@@ -145,7 +145,7 @@ public final class OrphanScan {
             return pass.gone;
         }
         for (long ino = first; ino != 0 && !stopped; ino = ino == -1L ? 0 : next(ino + 1)) {
-            pass.look(ino);
+            pass.check(ino);
         }
         if (pass.seen == 0 && !stopped) {
             empty.increment();
@@ -164,7 +164,7 @@ public final class OrphanScan {
         private long mapGroup = -1;
         private long[] map = new long[0];
 
-        Deletion.Outcome look(long ino) throws FsException {
+        Deletion.Outcome check(long ino) throws FsException {
             seen++;
             found.increment();
             if (fs.inodes().inUse(ino)) {

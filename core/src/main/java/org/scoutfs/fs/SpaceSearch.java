@@ -70,7 +70,7 @@ final class SpaceSearch {
     /** By the searches, of which there is one at a time. */
     private volatile long quietUntil;
 
-    private volatile boolean told;
+    private volatile boolean reported;
 
     /**
      * @param device what the log calls it
@@ -148,7 +148,7 @@ final class SpaceSearch {
         try {
             result = finder.find();
             if (!result) {
-                tell();
+                report();
             }
         } catch (FsException e) {
             LOG.log(System.Logger.Level.DEBUG, "search for freed space ended early: {0}", e.getMessage());
@@ -169,10 +169,10 @@ final class SpaceSearch {
         }
     }
 
-    private void tell() {
+    private void report() {
         long now = host.clock().nanoTime();
-        if (!told || now - quietUntil >= 0) {
-            told = true;
+        if (!reported || now - quietUntil >= 0) {
+            reported = true;
             quietUntil = now + QUIET_NANOS;
             LOG.log(
                     System.Logger.Level.WARNING,

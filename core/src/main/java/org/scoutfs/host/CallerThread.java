@@ -93,11 +93,11 @@ public interface CallerThread {
         return Wait.UNCOUNTED;
     }
 
-    /** From here on the work in hand has to be brought to its end. */
+    /** From here on the current work has to be brought to its end. */
     default void onChange() {}
 
     /**
-     * Puts the work in hand aside, to be done again from its beginning later.
+     * Puts the current work aside, to be done again from its beginning later.
      *
      * @param cancel ends the wait by resuming with EINTR, unless it has ended; may be called by any thread at any time;
      *     does not wait

@@ -56,7 +56,7 @@ public final class LogRate {
             String ident = MountIdent.current();
             try {
                 clock.schedule(
-                        "log rate", windowStart + WINDOW_NANOS - now, () -> MountIdent.run(ident, this::tellLeftOut));
+                        "log rate", windowStart + WINDOW_NANOS - now, () -> MountIdent.run(ident, this::reportLeftOut));
             } catch (RejectedExecutionException e) {
                 // the mount ends
             }
@@ -64,7 +64,7 @@ public final class LogRate {
         return false;
     }
 
-    private void tellLeftOut() {
+    private void reportLeftOut() {
         long number;
         synchronized (this) {
             number = leftOut;

@@ -55,14 +55,14 @@ final class WatchedHost implements Host {
 
     private void watch(Thread thread) {
         try {
-            thread.setUncaughtExceptionHandler(tellBoth(thread.getUncaughtExceptionHandler()));
+            thread.setUncaughtExceptionHandler(notifyBoth(thread.getUncaughtExceptionHandler()));
         } catch (Throwable t) {
             watcher.uncaughtException(thread, t);
             throw t;
         }
     }
 
-    private Thread.UncaughtExceptionHandler tellBoth(Thread.UncaughtExceptionHandler below) {
+    private Thread.UncaughtExceptionHandler notifyBoth(Thread.UncaughtExceptionHandler below) {
         return (failed, failure) -> {
             try {
                 below.uncaughtException(failed, failure);
@@ -90,7 +90,7 @@ final class WatchedHost implements Host {
 
         @Override
         public Thread.UncaughtExceptionHandler failures() {
-            return tellBoth(host.threads().failures());
+            return notifyBoth(host.threads().failures());
         }
 
         @Override

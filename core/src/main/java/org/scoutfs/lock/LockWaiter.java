@@ -33,7 +33,7 @@ final class LockWaiter {
     private final boolean interruptible;
     private boolean interrupted;
     /** Who wants to hear of a thread that blocks has heard. */
-    private boolean told;
+    private boolean reported;
 
     private CallerThread.Wait wait = CallerThread.Wait.UNCOUNTED;
 
@@ -66,7 +66,7 @@ final class LockWaiter {
                 LockStep step;
                 synchronized (lock) {
                     step = next(lock);
-                    while (step == LockStep.WAIT && told) {
+                    while (step == LockStep.WAIT && reported) {
                         sleep(lock);
                         step = next(lock);
                     }
@@ -84,11 +84,11 @@ final class LockWaiter {
                     client.request(lock, old, modeToAskFor(lock));
                 }
                 if (step != LockStep.GONE) {
-                    tell();
+                    report();
                 }
             }
         } finally {
-            if (told) {
+            if (reported) {
                 holder = client.lastHolder(range);
                 wait.close();
             }
@@ -135,9 +135,9 @@ final class LockWaiter {
         }
     }
 
-    private void tell() {
-        if (!told) {
-            told = true;
+    private void report() {
+        if (!reported) {
+            reported = true;
             client.counters().wait.increment();
             CallerThread.beforeBlocking();
             wait = CallerThread.waitFor(WaitCause.LOCK, this);

@@ -32,7 +32,7 @@ import org.scoutfs.server.FenceRequests;
 final class LocalFencing implements FenceRequests.View {
     private static final System.Logger LOG = System.getLogger("org.scoutfs.mount");
     private static final int LOOPBACK_NET = 127;
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final HostClock clock;
     private final BlockDevice meta;
@@ -89,11 +89,11 @@ final class LocalFencing implements FenceRequests.View {
     public void added(FenceRequest request) {
         others.added(request);
         if (isHere(request.addr())) {
-            look(request);
+            poll(request);
         }
     }
 
-    private void look(FenceRequest request) {
+    private void poll(FenceRequest request) {
         if (request.state() != FenceRequest.State.PENDING) {
             return;
         }
@@ -101,7 +101,7 @@ final class LocalFencing implements FenceRequests.View {
             LOG.log(System.Logger.Level.INFO, "{0}: it ran on this machine and is gone, fenced", request);
             request.setFenced();
         } else {
-            clock.schedule("scoutfs-local-fencing", LOOK_AGAIN_NANOS, () -> look(request));
+            clock.schedule("scoutfs-local-fencing", POLL_NANOS, () -> poll(request));
         }
     }
 

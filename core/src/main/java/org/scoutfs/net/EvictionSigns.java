@@ -24,14 +24,14 @@ final class EvictionSigns {
      * @param nanos how long it lasted after the greeting
      */
     void ended(long serverTerm, boolean silent, long nanos) {
-        look(serverTerm);
+        check(serverTerm);
         refused = 0;
         greetedAndClosed = silent && nanos < AT_ONCE_NANOS ? greetedAndClosed + 1 : 0;
     }
 
     /** A connection was closed instead of an answer to the greeting. */
     void unanswered(long serverTerm) {
-        look(serverTerm);
+        check(serverTerm);
         refused++;
     }
 
@@ -52,7 +52,7 @@ final class EvictionSigns {
         return true;
     }
 
-    private void look(long serverTerm) {
+    private void check(long serverTerm) {
         if (serverTerm != term) {
             term = serverTerm;
             greetedAndClosed = 0;

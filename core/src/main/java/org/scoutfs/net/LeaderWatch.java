@@ -24,7 +24,7 @@ import org.scoutfs.host.Uninterruptibly;
  */
 final class LeaderWatch implements AutoCloseable {
     /** Adds to each failover: a new server grants no lock before all clients have come. */
-    static final long LOOK_MS = 1_000;
+    static final long POLL_MS = 1_000;
 
     /** Short, since it delays the next poll. */
     private static final long CONNECT_MS = 200;
@@ -44,7 +44,7 @@ final class LeaderWatch implements AutoCloseable {
     // Of one poll at a time.
     private long received;
     private long silentMs;
-    private long pauseMs = LOOK_MS;
+    private long pauseMs = POLL_MS;
 
     /** Of the server that the link leads to. */
     @GuardedBy("this")
@@ -54,7 +54,7 @@ final class LeaderWatch implements AutoCloseable {
     private @Nullable HostTimer timer;
 
     @GuardedBy("this")
-    private @Nullable Thread looking;
+    private @Nullable Thread polling;
 
     @GuardedBy("this")
     private boolean closed;
@@ -85,11 +85,11 @@ final class LeaderWatch implements AutoCloseable {
     /** Reading may wait for a device, which nobody's timer should. */
     private synchronized void begin() {
         if (!closed) {
-            looking = host.threads().virtual("net-leader", this::look);
+            polling = host.threads().virtual("net-leader", this::poll);
         }
     }
 
-    private void look() {
+    private void poll() {
         try {
             ServerLocator.Location found = locator.locate();
             if (found != null && isLater(found.term())) {
@@ -111,7 +111,7 @@ final class LeaderWatch implements AutoCloseable {
         long before = received;
         received = link.received();
         silentMs = received == before ? silentMs + pauseMs : 0;
-        pauseMs = silentMs > 0 && isProbedBy.test(term) ? FAST_POLL_MS : LOOK_MS;
+        pauseMs = silentMs > 0 && isProbedBy.test(term) ? FAST_POLL_MS : POLL_MS;
     }
 
     /** Only a server that sends probes may be asked so: one of the kernel module would stop (R31). */
@@ -139,7 +139,7 @@ final class LeaderWatch implements AutoCloseable {
             if (timer != null) {
                 timer.cancel();
             }
-            last = looking;
+            last = polling;
         }
         if (last != null) {
             Uninterruptibly.await(last::join);

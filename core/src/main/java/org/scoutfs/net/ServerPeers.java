@@ -32,7 +32,7 @@ import org.scoutfs.host.HostTimer;
  */
 final class ServerPeers {
     /** How often a client that is waited for is looked at. */
-    private static final long LOOK_MS = 100;
+    private static final long POLL_MS = 100;
 
     private static final Logger LOG = System.getLogger("org.scoutfs.net");
 
@@ -232,7 +232,7 @@ final class ServerPeers {
 
     @GuardedBy("lock")
     private void startWait(Peer peer, InetAddr lastPeer, ServerEvents events) {
-        scheduleLook(new Wait(peer, ++peer.waits, lastPeer, events), ServerNetwork.RECONNECT_WAIT_MS);
+        schedulePoll(new Wait(peer, ++peer.waits, lastPeer, events), ServerNetwork.RECONNECT_WAIT_MS);
     }
 
     /** For one socket to come after another has broken. */
@@ -243,14 +243,14 @@ final class ServerPeers {
     }
 
     @GuardedBy("lock")
-    private void scheduleLook(Wait wait, long leftMs) {
-        long pauseMs = Math.min(leftMs, LOOK_MS);
+    private void schedulePoll(Wait wait, long leftMs) {
+        long pauseMs = Math.min(leftMs, POLL_MS);
         wait.peer.reconnectTimer = clock.schedule(
-                "net-reconnect", TimeUnit.MILLISECONDS.toNanos(pauseMs), () -> look(wait, leftMs - pauseMs));
+                "net-reconnect", TimeUnit.MILLISECONDS.toNanos(pauseMs), () -> poll(wait, leftMs - pauseMs));
     }
 
     /** Whether the wait is over, because its time is or because the client will never come. */
-    private void look(Wait wait, long leftMs) {
+    private void poll(Wait wait, long leftMs) {
         lock.lock();
         try {
             if (wait.peer.waits != wait.number) {
@@ -267,7 +267,7 @@ final class ServerPeers {
             if (gone || timeUp) {
                 waitedInVain(wait, gone ? "is gone" : "reconnect timed out");
             } else {
-                lookAgain(wait, counts ? leftMs : leftMs + LOOK_MS);
+                pollAgain(wait, counts ? leftMs : leftMs + POLL_MS);
             }
         } finally {
             lock.lock();
@@ -280,11 +280,11 @@ final class ServerPeers {
         }
     }
 
-    private void lookAgain(Wait wait, long leftMs) {
+    private void pollAgain(Wait wait, long leftMs) {
         lock.lock();
         try {
             if (wait.peer.waits == wait.number) {
-                scheduleLook(wait, leftMs);
+                schedulePoll(wait, leftMs);
             }
         } finally {
             lock.unlock();

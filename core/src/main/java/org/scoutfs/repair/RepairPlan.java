@@ -26,7 +26,7 @@ public final class RepairPlan {
     private static final int ROUNDS = 8;
 
     private final BlockDevice meta;
-    private final OverlayDevice mended;
+    private final OverlayDevice repaired;
     private final List<String> renewed;
     private final Repairs repairs;
     private final CheckReport left;
@@ -36,7 +36,7 @@ public final class RepairPlan {
 
     private RepairPlan(
             BlockDevice meta,
-            OverlayDevice mended,
+            OverlayDevice repaired,
             List<String> renewed,
             Repairs repairs,
             CheckReport left,
@@ -44,7 +44,7 @@ public final class RepairPlan {
             boolean more,
             String markFailure) {
         this.meta = meta;
-        this.mended = mended;
+        this.repaired = repaired;
         this.renewed = renewed;
         this.repairs = repairs;
         this.left = left;
@@ -63,27 +63,27 @@ public final class RepairPlan {
     public static RepairPlan make(
             Host host, BlockDevice meta, @Nullable BlockDevice data, CheckLimits limits, CheckProgress progress)
             throws IOException {
-        OverlayDevice mended = new OverlayDevice(meta);
-        BooleanSupplier hasMemory = () -> mended.changedBytes() < limits.memoryBytes();
-        Mender mender = new Mender(host, mended, hasMemory);
-        RepairMarker marker = new RepairMarker(host, mended);
+        OverlayDevice repaired = new OverlayDevice(meta);
+        BooleanSupplier hasMemory = () -> repaired.changedBytes() < limits.memoryBytes();
+        Repairer repairer = new Repairer(host, repaired, hasMemory);
+        RepairMarker marker = new RepairMarker(host, repaired);
         String obstacle = "";
-        CheckReport report = check(host, mended, data, limits, progress);
+        CheckReport report = check(host, repaired, data, limits, progress);
         List<String> renewed = List.of();
         boolean needsMark = report.renewable().stream().anyMatch(RepairMarker::isNeededFor);
         if (!report.renewable().isEmpty()) {
             SpaceRenewal renewal = new SpaceRenewal(
                     host,
-                    mended,
+                    repaired,
                     hasMemory,
-                    () -> check(host, mended, data, limits, progress),
-                    visitor -> UnownedData.forEach(host, mended, limits, progress, visitor));
+                    () -> check(host, repaired, data, limits, progress),
+                    visitor -> UnownedData.forEach(host, repaired, limits, progress, visitor));
             String why = renew(renewal, report);
             if (!why.isEmpty()) {
                 return new RepairPlan(meta, new OverlayDevice(meta), List.of(), new Repairs(), report, why, false, "");
             }
             renewed = renewal.done();
-            report = check(host, mended, data, limits, progress);
+            report = check(host, repaired, data, limits, progress);
         }
         long problems = report.problemCount();
         boolean more = !report.mendable().isEmpty();
@@ -92,34 +92,34 @@ public final class RepairPlan {
             boolean hidden = !report.hasSoundStructures();
             try {
                 for (Iterator<List<Damage>> groups = report.mendable().iterator(); !changed && groups.hasNext(); ) {
-                    changed = mender.mend(groups.next());
+                    changed = repairer.repair(groups.next());
                 }
-                obstacle = mender.obstacle();
+                obstacle = repairer.obstacle();
             } catch (FsException e) {
                 obstacle = String.valueOf(e.getMessage());
                 changed = true;
             }
-            needsMark |= mender.changedFiles();
+            needsMark |= repairer.changedFiles();
             if (changed) {
                 // Here the mark costs no check of its own.
                 if (needsMark && !RepairMarker.mustWait(report)) {
                     marker.set();
                 }
-                report = check(host, mended, data, limits, progress);
-                mender.done().check(report.mendable());
+                report = check(host, repaired, data, limits, progress);
+                repairer.done().check(report.mendable());
             }
             // What has a block that was free too is looked at only now.
             problems = hidden ? Math.max(problems, report.problemCount()) : problems;
-            more = changed && obstacle.isEmpty() && hasWork(mender, report);
+            more = changed && obstacle.isEmpty() && hasWork(repairer, report);
         }
         if (report.problemCount() > problems) {
             throw new IOException("mending would leave %d problems, and there are %d: the volume stays as it is"
                     .formatted(report.problemCount(), problems));
         }
         if (needsMark && marker.set()) {
-            report = check(host, mended, data, limits, progress);
+            report = check(host, repaired, data, limits, progress);
         }
-        return new RepairPlan(meta, mended, renewed, mender.done(), report, obstacle, more, marker.failure());
+        return new RepairPlan(meta, repaired, renewed, repairer.done(), report, obstacle, more, marker.failure());
     }
 
     /** Returns why nothing is done; empty if all was. */
@@ -131,9 +131,9 @@ public final class RepairPlan {
         }
     }
 
-    private static boolean hasWork(Mender mender, CheckReport report) {
+    private static boolean hasWork(Repairer repairer, CheckReport report) {
         return report.mendable().stream()
-                .anyMatch(group -> !mender.done().remaining(group).isEmpty());
+                .anyMatch(group -> !repairer.done().remaining(group).isEmpty());
     }
 
     private static CheckReport check(
@@ -184,6 +184,6 @@ public final class RepairPlan {
      *     {@link UndoFile#undo} takes back what has
      */
     public void apply(Path undoFile) throws IOException {
-        UndoFile.create(undoFile, meta, mended.changed()).redo(meta);
+        UndoFile.create(undoFile, meta, repaired.changed()).redo(meta);
     }
 }

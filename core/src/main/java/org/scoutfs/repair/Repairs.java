@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.scoutfs.check.Damage;
 
-/** What a {@link Mender} has done, as long as a check agrees that it is done. One thread. */
+/** What a {@link Repairer} has done, as long as a check agrees that it is done. One thread. */
 final class Repairs {
     private record Repair(Damage damage, String sentence) {}
 

@@ -3,7 +3,7 @@
  * would need a guess.
  *
  * <p>{@link org.scoutfs.repair.RepairPlan} lets {@link org.scoutfs.check.VolumeCheck} say what is wrong, and
- * {@link org.scoutfs.repair.Mender} put it right in an {@link org.scoutfs.repair.OverlayDevice}, which keeps all
+ * {@link org.scoutfs.repair.Repairer} put it right in an {@link org.scoutfs.repair.OverlayDevice}, which keeps all
  * changes in memory. Then it checks the result, and goes on until nothing is left that it can mend. So a plan is no
  * forecast: it has been carried out, and what it leaves is known.
  *

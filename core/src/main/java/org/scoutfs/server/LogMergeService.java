@@ -204,7 +204,7 @@ final class LogMergeService {
      * several, those finalized first before those that may overwrite them.
      */
     private Progress tearDown() throws FsException {
-        int count = changes.look(() -> {
+        int count = changes.read(() -> {
             LogMergeStatus status = items.mergeStatus();
             return status == null ? 0 : Math.min(items.mergeInputs(status.seq()).size(), TEARDOWN_TREES);
         });

@@ -28,7 +28,7 @@ final class MergedTreeFreeing {
     /** Frees all there is to free, or until {@code stop} says so. */
     void freeAll(BooleanSupplier stop) throws FsException {
         try {
-            boolean more = changes.look(() -> items.mergeFreeing.first() != null);
+            boolean more = changes.read(() -> items.mergeFreeing.first() != null);
             while (more && !stop.getAsBoolean()) {
                 more = changes.commit(this::freeSome);
             }

@@ -93,7 +93,7 @@ final class MountedClients {
 
     /** Whether a mount is remembered. In a {@link Standstill} an earlier server may have welcomed it without. */
     boolean isKnown(long rid) throws FsException {
-        return changes.standstill().isOn() || changes.look(() -> items.isMounted(rid));
+        return changes.standstill().isOn() || changes.read(() -> items.isMounted(rid));
     }
 
     /** Whether any mount is remembered besides this one. */
@@ -101,7 +101,7 @@ final class MountedClients {
         if (changes.standstill().isOn()) {
             return greeted().keySet().stream().anyMatch(other -> other != rid);
         }
-        return changes.look(() -> {
+        return changes.read(() -> {
             ItemTable.Entry<MountedClient> first = items.mountedClients.first();
             ItemTable.Entry<MountedClient> other =
                     first != null && first.key().first() == rid ? items.mountedClients.after(first) : first;
@@ -114,7 +114,7 @@ final class MountedClients {
         if (changes.standstill().isOn()) {
             return Optional.ofNullable(greeted().get(rid));
         }
-        return changes.look(() -> Optional.ofNullable(items.mountedClients.find(Keys.mountedClient(rid))));
+        return changes.read(() -> Optional.ofNullable(items.mountedClients.find(Keys.mountedClient(rid))));
     }
 
     /** All that are remembered. */
@@ -125,7 +125,7 @@ final class MountedClients {
                     (int) present.stream().filter(MountedClient::isQuorumMember).count();
             return new Census(all, all, present.size() - all);
         }
-        return changes.look(() -> {
+        return changes.read(() -> {
             int members = 0;
             int voters = 0;
             int others = 0;

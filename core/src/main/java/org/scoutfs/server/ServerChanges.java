@@ -46,10 +46,10 @@ final class ServerChanges {
     }
 
     /** Looks at the dirty state without holding the commit. */
-    <T> T look(Change<T> look) throws FsException {
+    <T> T read(Change<T> reading) throws FsException {
         volume.lock.lock();
         try {
-            return look.run();
+            return reading.run();
         } finally {
             volume.lock.unlock();
         }
@@ -59,7 +59,7 @@ final class ServerChanges {
         boolean stable = false;
         T result;
         try {
-            result = look(change);
+            result = read(change);
             stable = mustBeStable.test(result);
         } catch (FsException e) {
             commit.standstill().note(e);

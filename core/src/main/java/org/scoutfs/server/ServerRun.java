@@ -155,7 +155,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
 
     private void readMounts() throws FsException {
         ServerContext context = services.context();
-        context.changes().look(() -> {
+        context.changes().read(() -> {
             ItemTable.Entry<MountedClient> client =
                     context.items().mountedClients.first();
             while (client != null) {

@@ -78,7 +78,7 @@ final class VolumeOptionsService {
                 stable = true;
             } finally {
                 if (!stable) {
-                    changes.look(() -> {
+                    changes.read(() -> {
                         volume.dirty().setVolumeOptions(before);
                         return before;
                     });

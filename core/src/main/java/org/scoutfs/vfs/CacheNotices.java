@@ -30,14 +30,14 @@ final class CacheNotices {
 
     /** Contents or attributes were changed in a way that no kernel above knows of, whoever asked for it. */
     void changed(long ino, boolean contents) {
-        CacheOwner told = owner;
-        if (told == null) {
+        CacheOwner current = owner;
+        if (current == null) {
             return;
         }
         if (gathered.isBound()) {
             gathered.get().merge(ino, contents, Boolean::logicalOr);
         } else {
-            told.changed(ino, contents);
+            current.changed(ino, contents);
         }
     }
 
@@ -50,9 +50,9 @@ final class CacheNotices {
                 return changes;
             });
         } finally {
-            CacheOwner told = owner;
-            if (told != null && !changes.isEmpty()) {
-                told.changed(changes);
+            CacheOwner current = owner;
+            if (current != null && !changes.isEmpty()) {
+                current.changed(changes);
             }
         }
     }

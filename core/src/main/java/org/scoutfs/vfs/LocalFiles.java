@@ -70,8 +70,9 @@ final class LocalFiles {
         fs.context().inodes().unpin(local.inode());
     }
 
-    int readPages(OpenFile file, long offset, MemorySegment dst, boolean storable, PageFill fill) throws FsException {
-        if (storable) {
+    int readPages(OpenFile file, long offset, MemorySegment dst, boolean mappedWritable, PageFill fill)
+            throws FsException {
+        if (mappedWritable) {
             return read(file, offset, dst, LockMode.WRITE, fill);
         }
         fs.context().locks().admit();

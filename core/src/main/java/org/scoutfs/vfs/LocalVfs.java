@@ -187,10 +187,10 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
-    public void readSize(long ino, PageFill told) throws FsException {
+    public void readSize(long ino, PageFill fill) throws FsException {
         fs.context().locks().admit();
         try {
-            fs.readSize(ino, told);
+            fs.readSize(ino, fill);
         } finally {
             fs.context().locks().dismiss();
         }
@@ -349,9 +349,9 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
-    public int readPages(OpenFile file, long offset, MemorySegment dst, boolean storable, PageFill fill)
+    public int readPages(OpenFile file, long offset, MemorySegment dst, boolean mappedWritable, PageFill fill)
             throws FsException {
-        return files.readPages(file, offset, dst, storable, fill);
+        return files.readPages(file, offset, dst, mappedWritable, fill);
     }
 
     @Override

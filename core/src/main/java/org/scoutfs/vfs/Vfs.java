@@ -79,9 +79,9 @@ public interface Vfs {
     Attributes getattr(long ino) throws FsException;
 
     /** The size of {@link #getattr}, told while nobody else can change it. */
-    default void readSize(long ino, PageFill told) throws FsException {
-        told.begun();
-        told.done(getattr(ino).size());
+    default void readSize(long ino, PageFill fill) throws FsException {
+        fill.begun();
+        fill.done(getattr(ino).size());
     }
 
     /** Whether this mount may change an inode without asking the others first, at this moment. */
@@ -194,13 +194,13 @@ public interface Vfs {
     /**
      * As {@link #read}, of bytes that the caller keeps as pages until {@link CacheOwner#revoke}.
      *
-     * @param storable under the lock for writing, also if {@code dst} is empty: the pages that are filled may be
+     * @param mappedWritable under the lock for writing, also if {@code dst} is empty: the pages that are filled may be
      *     changed through a shared mapping without another word, so nobody else may hold the lock for reading while
      *     they are cached (spec/fuse/data-path.md#shared-writable-mappings)
      * @param fill told under the lock: what it makes known then, the owner of the caches finds when it is asked to
      *     revoke
      */
-    default int readPages(OpenFile file, long offset, MemorySegment dst, boolean storable, PageFill fill)
+    default int readPages(OpenFile file, long offset, MemorySegment dst, boolean mappedWritable, PageFill fill)
             throws FsException {
         // enough where nothing is ever revoked
         fill.begun();

@@ -27,7 +27,7 @@ class LeaderWatchTest {
                     elect(client, 2);
                     long elected = client.nowMs();
                     try (RawPeer next = client.greeted(2)) {
-                        assertThat(client.nowMs() - elected).isLessThanOrEqualTo(LeaderWatch.LOOK_MS + 100);
+                        assertThat(client.nowMs() - elected).isLessThanOrEqualTo(LeaderWatch.POLL_MS + 100);
                         next.response(2, 0, next.read().header().id(), Command.STATFS, new byte[56]);
                         client.host.clock().sleep(1_000_000_000L);
                         assertThat(outcomes).containsExactly("STATFS 56");

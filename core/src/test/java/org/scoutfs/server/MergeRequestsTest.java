@@ -43,7 +43,7 @@ class MergeRequestsTest {
                 return true;
             });
             MergeRequests requests = new MergeRequests(rig.context);
-            MergeRequests.Answer answer = rig.context.changes().look(() -> requests.handOut(0xa));
+            MergeRequests.Answer answer = rig.context.changes().read(() -> requests.handOut(0xa));
             assertThat(answer).isEqualTo(new MergeRequests.Answer.Splice());
         }
     }

@@ -193,7 +193,7 @@ public final class FuseMount implements AutoCloseable {
             if (options.readaheadKiB() > 0) {
                 kernel.setReadahead(options.readaheadKiB());
             }
-            mount.parts.session.lookAtRoot();
+            mount.parts.session.statRoot();
             mount.parts.start();
             return mount;
         } catch (IOException | RuntimeException | Error e) {
@@ -408,10 +408,10 @@ public final class FuseMount implements AutoCloseable {
     }
 
     RequestBarrier barrier() {
-        return parts.cache.barrier;
+        return parts.cache.barrier();
     }
 
     GrownFiles grown() {
-        return parts.cache.grown;
+        return parts.cache.grown();
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.filelock.FileLocks;
+import org.scoutfs.fuse.cache.DirectoryNodes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroups;
 import org.scoutfs.fuse.caller.CallerState;
@@ -13,6 +14,7 @@ import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.LiveFlags;
 import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.operation.Dispatcher;
 import org.scoutfs.fuse.operation.Lifecycle;
 import org.scoutfs.fuse.operation.RequestWatch;
@@ -55,6 +57,7 @@ final class FuseParts {
     final @Nullable Succession succession;
 
     private final Kernel kernel;
+    private final Notifier notifier;
 
     /** @param lifecycle hears of requests about the connection, not before {@link #start} */
     FuseParts(
@@ -79,21 +82,33 @@ final class FuseParts {
                 options.maxBackground(),
                 counters,
                 negotiated.timeout().longestWaitNanos());
-        this.cache = new KernelCache(kernel, terms, vfs, groups, files, () -> allReaders(), parked, host, counters);
+        DirectoryNodes directories = new DirectoryNodes(counters);
+        this.notifier = new Notifier(kernel.device(), directories::of, host.threads(), counters);
+        this.cache = new KernelCache(
+                kernel, terms, vfs, groups, directories, notifier, files, () -> allReaders(), parked, host, counters);
         RequestSlots slots = null;
         if (ledger == null) {
             this.succession = null;
         } else {
             slots = new RequestSlots(ledger, negotiated.maxWriteBytes(), kernel.device());
-            this.succession = new Succession(ledger, vfs, files, cache, () -> allReaders(), slots, host, counters);
+            this.succession =
+                    new Succession(ledger, vfs, files, cache, notifier, () -> allReaders(), slots, host, counters);
         }
         this.session = new Session(
-                vfs, terms, files, cache, succession == null ? RequestWatch.NONE : succession, host, counters);
+                vfs,
+                terms,
+                files,
+                groups,
+                directories,
+                cache,
+                succession == null ? RequestWatch.NONE : succession,
+                host,
+                counters);
         this.interrupts = new Interrupts(
                 () -> allReaders(),
                 parked,
                 callers,
-                files.late::hasRoom,
+                files.deferred::hasRoom,
                 host.clock(),
                 host.threads(),
                 negotiated.rings() != null);
@@ -151,7 +166,7 @@ final class FuseParts {
 
     /** After DESTROY or the end of all readers: the file system gets back everything that the kernel had. */
     void giveBack() {
-        cache.grown.close();
+        cache.grown().close();
         session.releaseEverything();
     }
 
@@ -163,7 +178,7 @@ final class FuseParts {
     void end(Ending ending, boolean forced) {
         readers.stop();
         parked.close();
-        cache.notifier.close();
+        notifier.close();
         if (succession != null) {
             succession.close();
         }
@@ -172,11 +187,11 @@ final class FuseParts {
             ending.await();
         }
         readers.awaitAllGone();
-        cache.grown.close();
+        cache.grown().close();
         ending.begin(true, this::giveBack);
         ending.await();
         session.close();
-        cache.notifier.awaitGone();
+        notifier.awaitGone();
         flags.close();
         kernel.closeDevice();
     }

@@ -605,7 +605,7 @@ public class MemoryVfs implements Vfs {
     }
 
     @Override
-    public int readPages(OpenFile file, long offset, MemorySegment dst, boolean storable, PageFill fill)
+    public int readPages(OpenFile file, long offset, MemorySegment dst, boolean mappedWritable, PageFill fill)
             throws FsException {
         try (var _ = locks.use(file.ino())) {
             fill.begun();

@@ -154,8 +154,8 @@ class RevocationTest {
     }
 
     /**
-     * The kernel could not move its entry of the directory: it would need a mutex that a rename in hand holds, and does
-     * not wait for it.
+     * The kernel could not move its entry of the directory: it would need a mutex that a rename in flight holds, and
+     * does not wait for it.
      */
     @ParameterizedTest
     @ValueSource(strings = {"rename", "lookup"})

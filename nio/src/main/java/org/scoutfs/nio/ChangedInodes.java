@@ -22,7 +22,7 @@ final class ChangedInodes {
 
     private final ArchiveQueries index;
     private SeqEntry next;
-    private long lookedNanos = System.nanoTime();
+    private long polledNanos = System.nanoTime();
 
     private ChangedInodes(ArchiveQueries index, SeqEntry next) {
         this.index = index;
@@ -37,12 +37,12 @@ final class ChangedInodes {
 
     /** Whether it is time for {@link #has}. */
     boolean isDue() {
-        return System.nanoTime() - lookedNanos >= PAUSE_NANOS;
+        return System.nanoTime() - polledNanos >= PAUSE_NANOS;
     }
 
     /** Whether one of these was changed since this was asked last. */
     boolean has(Set<Long> inos) throws FsException {
-        lookedNanos = System.nanoTime();
+        polledNanos = System.nanoTime();
         boolean found = false;
         SeqEntries changes;
         do {

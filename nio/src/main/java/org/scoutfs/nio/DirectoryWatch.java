@@ -128,7 +128,7 @@ final class DirectoryWatch implements WatchKey, Closeable {
     }
 
     /** Compares what is there with what was there. */
-    void look() {
+    void scan() {
         boolean gone;
         synchronized (this) {
             if (!valid) {
@@ -198,9 +198,9 @@ final class DirectoryWatch implements WatchKey, Closeable {
 
     @Override
     public synchronized List<WatchEvent<?>> pollEvents() {
-        List<WatchEvent<?>> told = events;
+        List<WatchEvent<?>> taken = events;
         events = new ArrayList<>();
-        return told;
+        return taken;
     }
 
     @Override

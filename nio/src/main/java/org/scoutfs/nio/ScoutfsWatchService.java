@@ -31,7 +31,7 @@ final class ScoutfsWatchService implements WatchService, Closeable {
             StandardWatchEventKinds.OVERFLOW);
 
     private static final long SHORTEST_PAUSE_NANOS = 200_000_000;
-    private static final long PAUSES_FOR_EACH_LOOK = 20;
+    private static final long PAUSES_FOR_EACH_SCAN = 20;
 
     private final ScoutfsFileSystem fs;
     private final Map<FileKey, DirectoryWatch> watches = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ final class ScoutfsWatchService implements WatchService, Closeable {
         ScoutfsWatchService service = new ScoutfsWatchService(fs);
         fs.enter();
         fs.keep(service);
-        Thread.ofVirtual().name("scoutfs-watch").start(service::look);
+        Thread.ofVirtual().name("scoutfs-watch").start(service::scan);
         return service;
     }
 
@@ -61,12 +61,12 @@ final class ScoutfsWatchService implements WatchService, Closeable {
     }
 
     /** Until it is closed. */
-    private void look() {
+    private void scan() {
         long pause = SHORTEST_PAUSE_NANOS;
         while (pauses(pause)) {
             long begin = System.nanoTime();
-            watches.values().forEach(DirectoryWatch::look);
-            pause = Math.max(SHORTEST_PAUSE_NANOS, PAUSES_FOR_EACH_LOOK * (System.nanoTime() - begin));
+            watches.values().forEach(DirectoryWatch::scan);
+            pause = Math.max(SHORTEST_PAUSE_NANOS, PAUSES_FOR_EACH_SCAN * (System.nanoTime() - begin));
         }
     }
 

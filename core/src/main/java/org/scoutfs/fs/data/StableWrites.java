@@ -54,10 +54,10 @@ final class StableWrites {
     private final ConcurrentHashMap<Long, Long> losses = new ConcurrentHashMap<>();
 
     /** Those of which nobody was told yet. */
-    private final ConcurrentHashMap<Long, Boolean> untold = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Boolean> unreported = new ConcurrentHashMap<>();
 
     /** Files may have lost contents, and nobody who asks for the whole volume was told yet. */
-    private final AtomicBoolean untoldToAll = new AtomicBoolean();
+    private final AtomicBoolean unreportedToAll = new AtomicBoolean();
 
     @GuardedBy("lock")
     private boolean running;
@@ -176,8 +176,8 @@ final class StableWrites {
                 for (Long ino : onlyOnDevice.keySet()) {
                     onlyOnDevice.remove(ino);
                     losses.merge(ino, 1L, Long::sum);
-                    untold.put(ino, true);
-                    untoldToAll.set(true);
+                    unreported.put(ino, true);
+                    unreportedToAll.set(true);
                     lossObserver.accept(ino);
                 }
                 failures = failures + 1;
@@ -194,7 +194,7 @@ final class StableWrites {
 
     /** @throws FsException EIO if a file may have lost contents, and nobody was told */
     void tellLosses(long ino) throws FsException {
-        if (!untold.isEmpty() && untold.remove(ino) != null) {
+        if (!unreported.isEmpty() && unreported.remove(ino) != null) {
             throw new FsException(
                     Errno.EIO,
                     "the data device failed to flush, and may have lost what was written to inode " + ino
@@ -204,7 +204,7 @@ final class StableWrites {
 
     /** @throws FsException EIO if any file may have lost contents since this was asked last */
     void tellLosses() throws FsException {
-        if (untoldToAll.get() && untoldToAll.getAndSet(false)) {
+        if (unreportedToAll.get() && unreportedToAll.getAndSet(false)) {
             throw new FsException(
                     Errno.EIO,
                     "the data device failed to flush, and may have lost what was written to files: fsync says which"

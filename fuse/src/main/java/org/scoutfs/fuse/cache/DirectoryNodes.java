@@ -34,7 +34,7 @@ public final class DirectoryNodes {
 
     private final Counter found;
 
-    DirectoryNodes(Counters counters) {
+    public DirectoryNodes(Counters counters) {
         this.found = counters.get("fuse_moved_directories");
         Arrays.setAll(stripes, i -> new Stripe());
     }
@@ -156,7 +156,7 @@ public final class DirectoryNodes {
     }
 
     /** The node ids by which the kernel was given an inode, of whatever type. */
-    long[] of(long ino) {
+    public long[] of(long ino) {
         long[] given = moved.get() == 0 ? NONE : given(ino);
         return given.length == 0 ? new long[] {NodeId.of(ino)} : given;
     }

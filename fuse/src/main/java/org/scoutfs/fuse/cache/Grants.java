@@ -29,7 +29,8 @@ public final class Grants {
     private final OpenFiles files;
     private final DirectoryNodes directories;
     private final NameLeases leases;
-    private final RepliesInHand replies;
+    private final PendingReplies pending;
+    private final RepliesInFlight replies;
     private final OvertakenAttributes overtaken;
     private final IdleInodes idle;
     private final CallerState callers;
@@ -41,7 +42,8 @@ public final class Grants {
             OpenFiles files,
             DirectoryNodes directories,
             NameLeases leases,
-            RepliesInHand replies,
+            PendingReplies pending,
+            RepliesInFlight replies,
             OvertakenAttributes overtaken,
             IdleInodes idle,
             CallerState callers) {
@@ -51,6 +53,7 @@ public final class Grants {
         this.files = files;
         this.directories = directories;
         this.leases = leases;
+        this.pending = pending;
         this.replies = replies;
         this.overtaken = overtaken;
         this.idle = idle;
@@ -74,7 +77,7 @@ public final class Grants {
         return x.reply().attrOut(attributeSeconds(x, attributes.ino()), attributes);
     }
 
-    /** For how long the kernel may keep the attributes that the operation in hand has found. The window is open. */
+    /** For how long the kernel may keep the attributes that the current operation has found. The window is open. */
     public long attributeSeconds(Exchange x, long ino) {
         assert x.window() != 0 : "attributes of inode " + ino + " are given outside of a window";
         boolean keeps = keepsAttributes(ino) && canFollow(x) && groups.of(ino).giveAttributes(ino, x.since());
@@ -103,7 +106,7 @@ public final class Grants {
 
     private void follow(Exchange x, long ino) {
         if (x.request().pid() != 0) {
-            leases.giveAttributes(x.request().pid(), ino, new ReplyTaker(callers, x)::hasAppliedName);
+            pending.addAttributes(x.request().pid(), ino, new ReplyTaker(callers, x)::hasAppliedName);
         }
     }
 
@@ -114,9 +117,9 @@ public final class Grants {
      */
     void awaitAttributes(LongPredicate inos, Runnable help) {
         if (believesOldReplies()) {
-            leases.awaitCallers(any -> true, help);
+            pending.awaitCallers(any -> true, help);
         } else {
-            leases.awaitThreads(inos);
+            pending.awaitThreads(inos);
         }
     }
 
@@ -142,10 +145,10 @@ public final class Grants {
         return finishEntry(x, attributes, writeEntry(x, node, attributes), false);
     }
 
-    /** @param pending its name has made the reply pending already */
-    private int finishEntry(Exchange x, Attributes attributes, Given given, boolean pending) {
-        if (given.attributeSeconds != 0 && pending) {
-            leases.hasAttributes(x.request().pid(), attributes.ino());
+    /** @param isPending its name has made the reply pending already */
+    private int finishEntry(Exchange x, Attributes attributes, Given given, boolean isPending) {
+        if (given.attributeSeconds != 0 && isPending) {
+            pending.hasAttributes(x.request().pid(), attributes.ino());
         } else if (given.attributeSeconds != 0 && overtaken.isPossible(attributes.mode())) {
             follow(x, attributes.ino());
         }
@@ -185,13 +188,13 @@ public final class Grants {
     }
 
     /**
-     * For how long the kernel may keep a name, existing or not, that the operation in hand has found. The window is
+     * For how long the kernel may keep a name, existing or not, that the current operation has found. The window is
      * open.
      */
     public long nameNanos(Exchange x, long dir) {
         assert x.window() != 0 : "a name in directory " + dir + " is given outside of a window";
         int tid = x.request().pid();
-        return keepsNames(dir) ? leases.give(tid, tid, dir, x.since(), new ReplyTaker(callers, x)::hasAppliedName) : 0;
+        return keepsNames(dir) ? leases.give(tid, dir, x.since(), new ReplyTaker(callers, x)::hasAppliedName) : 0;
     }
 
     /**
@@ -204,13 +207,13 @@ public final class Grants {
         ReplyTaker taker = new ReplyTaker(callers, x);
         BooleanSupplier applied =
                 () -> taker.hasAppliedListing(() -> !directories.isSplit(dir) && replies.isLockedExclusively(dir));
-        leases.giveListing(fh, tid, dir, applied);
-        return withNames && keepsNames(dir) ? leases.give(NameLeases.listing(fh), tid, dir, x.since(), applied) : 0;
+        pending.addListing(fh, tid, dir, 0, applied);
+        return withNames && keepsNames(dir) ? leases.giveListed(fh, tid, dir, x.since(), applied) : 0;
     }
 
     /** The caller asks for more of an open directory, or closes it: it is through with what it had. */
     public void listingApplied(long fh) {
-        leases.applied(NameLeases.listing(fh));
+        pending.appliedListing(fh);
     }
 
     /**
@@ -221,7 +224,7 @@ public final class Grants {
         if (!terms.keepsNames() || dir == newDir) {
             return;
         }
-        leases.applied(x.request().pid());
+        pending.appliedByThread(x.request().pid());
         leases.move(dir, newDir);
         openWindow(x);
         if (groups.of(newDir).isRevokedSince(x.since())) {
@@ -229,7 +232,7 @@ public final class Grants {
             x.closeWindow();
             CallerThread.beforeBlocking();
             groups.of(dir).wantNames();
-            leases.awaitCallers(one -> one == dir, () -> {});
+            pending.awaitCallers(one -> one == dir, () -> {});
             leases.awaitExpiry(List.of(groups.of(dir)));
         }
     }

@@ -34,7 +34,7 @@ final class InodeDropper {
     private final Terms terms;
     private final KernelGroups groups;
     private final Notifier notifier;
-    private final Restarts restarts;
+    private final SyscallRetries retries;
     private final HostClock clock;
     private final Counter attributes;
     private final Counter retried;
@@ -45,13 +45,13 @@ final class InodeDropper {
             Terms terms,
             KernelGroups groups,
             Notifier notifier,
-            Restarts restarts,
+            SyscallRetries retries,
             HostClock clock,
             Counters counters) {
         this.terms = terms;
         this.groups = groups;
         this.notifier = notifier;
-        this.restarts = restarts;
+        this.retries = retries;
         this.clock = clock;
         this.attributes = counters.get("fuse_notify_attributes");
         this.retried = counters.get("fuse_notify_attributes_retried");
@@ -94,7 +94,7 @@ final class InodeDropper {
                 rest.length > 0 && waited < mostNanos && !notifier.isClosed();
                 waited = clock.nanoTime() - start) {
             if (waited > STALL_NANOS) {
-                restarts.freeListings();
+                retries.freeListings();
             }
             retried.increment();
             Pause.sleep(clock, Math.min(PAUSE_NANOS + waited / 16, LONGEST_PAUSE_NANOS));

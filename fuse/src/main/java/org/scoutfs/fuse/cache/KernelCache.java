@@ -26,6 +26,7 @@ import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.notify.RequestBarrier;
+import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Terms;
 import org.scoutfs.fuse.size.ClosedFiles;
 import org.scoutfs.fuse.size.GrownFiles;
@@ -49,20 +50,20 @@ import org.scoutfs.vfs.Vfs;
 public final class KernelCache implements CacheOwner {
     private static final long DROPPING_NANOS = 1_000_000;
 
-    public final KernelGroups groups;
-    public final DirectoryNodes directories;
-    public final Notifier notifier;
-    public final Grants grants;
-    public final Restarts restarts;
-    public final OvertakenAttributes overtaken;
-    public final RequestBarrier barrier;
-    public final MappedPages mapped;
-    public final GrownFiles grown;
-    public final ClosedFiles closed;
-
+    private final KernelGroups groups;
+    private final DirectoryNodes directories;
+    private final Notifier notifier;
+    private final Grants grants;
+    private final SyscallRetries retries;
+    private final OvertakenAttributes overtaken;
+    private final RequestBarrier barrier;
+    private final MappedPages mapped;
+    private final GrownFiles grown;
+    private final ClosedFiles closed;
     private final HostClock clock;
     private final OpenFiles files;
-    private final RepliesInHand replies;
+    private final RepliesInFlight replies;
+    private final PendingReplies pending;
     private final NameLeases leases;
     private final InodeDropper inodes;
     private final PageDropper pages;
@@ -74,6 +75,8 @@ public final class KernelCache implements CacheOwner {
             Terms terms,
             Vfs vfs,
             KernelGroups groups,
+            DirectoryNodes directories,
+            Notifier notifier,
             OpenFiles files,
             ReaderList readers,
             ParkedRequests parked,
@@ -83,15 +86,17 @@ public final class KernelCache implements CacheOwner {
         CallerState callers = new CallerState(kernel.processes());
         this.groups = groups;
         this.files = files;
-        this.directories = new DirectoryNodes(counters);
-        this.notifier = new Notifier(kernel.device(), directories::of, host.threads(), counters);
-        this.replies = new RepliesInHand(readers, groups, clock);
-        this.leases = new NameLeases(groups, clock, kernel::tickLagNanos, counters);
-        this.restarts = new Restarts(callers, readers, directories, leases, counters);
-        this.inodes = new InodeDropper(terms, groups, notifier, restarts, clock, counters);
-        this.overtaken = new OvertakenAttributes(terms, groups, directories, leases, inodes);
+        this.directories = directories;
+        this.notifier = notifier;
+        this.replies = new RepliesInFlight(readers, groups, clock);
+        this.pending = new PendingReplies(groups, clock);
+        this.leases = new NameLeases(groups, pending, clock, kernel::tickLagNanos, counters);
+        this.retries = new SyscallRetries(callers, readers, directories, pending, counters);
+        this.inodes = new InodeDropper(terms, groups, notifier, retries, clock, counters);
+        this.overtaken = new OvertakenAttributes(terms, groups, directories, pending, inodes);
         IdleInodes idle = new IdleInodes(groups, inodes::prune);
-        this.grants = new Grants(vfs, terms, groups, files, directories, leases, replies, overtaken, idle, callers);
+        this.grants =
+                new Grants(vfs, terms, groups, files, directories, leases, pending, replies, overtaken, idle, callers);
         this.barrier = new RequestBarrier(terms, notifier, readers, parked, clock, counters);
         this.pages = new PageDropper(notifier, readers, parked, clock, counters);
         this.mapped = new MappedPages(vfs, terms, barrier, files, notifier, replies, pages);
@@ -125,7 +130,7 @@ public final class KernelCache implements CacheOwner {
         if (keepReadable) {
             grown.await(firstIno, lastIno);
         } else {
-            grown.tellAll(firstIno, lastIno);
+            grown.sendAll(firstIno, lastIno);
         }
 
         // 3. The kernel does not believe a size if it is told to forget the inode after it has asked. So requests in
@@ -133,16 +138,16 @@ public final class KernelCache implements CacheOwner {
         replies.awaitAnswers(firstIno, lastIno);
 
         // 4. No page that a mapping can store into is filled from here on: it would be dirty when the lock has gone.
-        // The notes are taken before the wait: a READ that is still in hand after it keeps its note for step 12.
+        // The notes are taken before the wait: a READ that is still in flight after it keeps its note for step 12.
         group.enter(State.DROPPING);
         List<Known> known = keepReadable ? List.of() : group.takeAll(ATTRIBUTES | PAGES | NAMES | LISTING);
         replies.awaitWindows();
 
         // 5. If the lock stays readable, only such pages have to go. Dirty ones are written back first (P4).
         if (keepReadable) {
-            long[] storable = files.writable.storableWithin(firstIno, lastIno);
-            pages.drop(storable);
-            mapped.awaitWrittenBack(storable, firstIno, lastIno);
+            long[] mappedWritable = files.writable.mappedWritableWithin(firstIno, lastIno);
+            pages.drop(mappedWritable);
+            mapped.awaitWrittenBack(mappedWritable, firstIno, lastIno);
             return;
         }
 
@@ -156,7 +161,7 @@ public final class KernelCache implements CacheOwner {
 
         // 8. Names expire. Their time begins when their callers have applied them (L1), which has to be over before
         // listings go, too: a caller in the middle of one would put old names behind those that are dropped (D2).
-        leases.awaitCallers(dir -> firstIno <= dir && dir <= lastIno, restarts::freeListings);
+        pending.awaitCallers(dir -> firstIno <= dir && dir <= lastIno, retries::freeListings);
         leases.awaitExpiry(List.of(group));
         inodes.dropListings(with(known, LISTING));
 
@@ -188,7 +193,7 @@ public final class KernelCache implements CacheOwner {
             // 12. What those reads have filled goes. A file that can be stored into has had none: a page of it is that
             // of a write that waits for the lock, and to drop it might wait for the lock, too.
             pages.drop(LongStream.of(with(known, PAGES))
-                    .filter(ino -> !files.writable.isStorable(ino))
+                    .filter(ino -> !files.writable.isMappedWritable(ino))
                     .toArray());
 
             // 13. So do those listings (D3).
@@ -270,6 +275,7 @@ public final class KernelCache implements CacheOwner {
         return known;
     }
 
+    /** Steps 1 and 6 to 8 of {@link #revoke}, in their order, for single inodes under a lock that stays. */
     private void drop(List<Known> known) {
         long[] withNames = with(known, NAMES);
         List<KernelGroup> waited =
@@ -285,7 +291,7 @@ public final class KernelCache implements CacheOwner {
 
     private void dropAttributes(long[] inos) {
         if (inos.length > 0) {
-            grants.awaitAttributes(anyOf(inos), restarts::freeListings);
+            grants.awaitAttributes(anyOf(inos), retries::freeListings);
             inodes.dropAttributes(inos);
         }
     }
@@ -297,7 +303,7 @@ public final class KernelCache implements CacheOwner {
 
     private void awaitCallers(long[] dirs) {
         if (dirs.length > 0) {
-            leases.awaitCallers(anyOf(dirs), restarts::freeListings);
+            pending.awaitCallers(anyOf(dirs), retries::freeListings);
         }
     }
 
@@ -314,8 +320,58 @@ public final class KernelCache implements CacheOwner {
         return mapped.withhold(ino);
     }
 
+    public Grants grants() {
+        return grants;
+    }
+
+    public MappedPages mapped() {
+        return mapped;
+    }
+
+    public GrownFiles grown() {
+        return grown;
+    }
+
+    public RequestBarrier barrier() {
+        return barrier;
+    }
+
+    /**
+     * The kernel has lookups of a node from the daemon before this one. No other thread uses the cache yet.
+     *
+     * @param split the kernel knows the inode by several node ids
+     * @param sinceNanos it has got no name since then
+     */
+    public void inherit(long node, long lookups, boolean split, long sinceNanos) {
+        groups.inherit(NodeId.ino(node), lookups, sinceNanos);
+        if (split) {
+            directories.giveByNumber(node, lookups);
+        }
+    }
+
+    /** The kernel has given lookups of an inode back. */
+    public void evicted(long ino) {
+        overtaken.evicted(ino);
+    }
+
+    /** A program closes a file that it has written up to {@code writtenEnd}. May wait for other mounts. */
+    public void closed(long ino, long writtenEnd) {
+        closed.closed(ino, writtenEnd);
+    }
+
+    /** Whether the kernel retries the caller's system call if this request gets ESTALE; it must get that then. */
+    public boolean retriesAtStale(Exchange x) {
+        return retries.beginsAnew(x.inFlight().view());
+    }
+
+    /** A request is answered, and not with ESTALE. */
+    public void answered(Exchange x) {
+        retries.answered(x.request().pid(), x.inFlight().type());
+    }
+
     /** The kernel has let go: waits for its names end. */
     public void disconnect() {
+        pending.close();
         leases.close();
     }
 }

@@ -135,7 +135,7 @@ public final class KernelGroup {
     @GuardedBy("this")
     private long namesWantedNanos = NEVER;
 
-    /** When the last name expires, of those that are not pending any more ({@link NameLeases}). */
+    /** When the last name expires, of those that are not pending any more ({@link PendingReplies}). */
     @GuardedBy("this")
     private long namesEndNanos = NEVER;
 
@@ -185,12 +185,12 @@ public final class KernelGroup {
      * Notes pages or a listing, which the kernel keeps whatever the reply says. Those that come before the lock is
      * lowered are dropped after that.
      *
-     * @param storable a mapping can store into them: they would be written back when the lock has gone
+     * @param mappedWritable a mapping can store into them: they would be written back when the lock has gone
      * @return false: the reply must not be sent, and the operation has to be done again
      */
-    public synchronized boolean giveContents(long ino, long flag, long since, boolean storable) {
+    public synchronized boolean giveContents(long ino, long flag, long since, boolean mappedWritable) {
         mark(ino, flag);
-        return lowered <= since && !(storable && state.compareTo(State.DROPPING) >= 0);
+        return lowered <= since && !(mappedWritable && state.compareTo(State.DROPPING) >= 0);
     }
 
     /** Sets a flag. @return false: the kernel does not know the inode, and nothing is noted */

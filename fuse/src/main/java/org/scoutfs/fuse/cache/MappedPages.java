@@ -22,7 +22,7 @@ public final class MappedPages {
     private final RequestBarrier barrier;
     private final OpenFiles files;
     private final Notifier notifier;
-    private final RepliesInHand replies;
+    private final RepliesInFlight replies;
     private final PageDropper pages;
 
     MappedPages(
@@ -31,7 +31,7 @@ public final class MappedPages {
             RequestBarrier barrier,
             OpenFiles files,
             Notifier notifier,
-            RepliesInHand replies,
+            RepliesInFlight replies,
             PageDropper pages) {
         this.vfs = vfs;
         this.terms = terms;
@@ -54,7 +54,7 @@ public final class MappedPages {
         boolean whole = file.isKeptBefore();
         overtakeFills(file.ino, start, end);
         pages.drop(file.ino, whole ? 0 : start, whole ? Long.MAX_VALUE : end);
-        files.late.awaitWritten(file.ino, file.ino);
+        files.deferred.awaitWritten(file.ino, file.ino);
         if (whole) {
             file.droppedBefore();
         }
@@ -69,21 +69,21 @@ public final class MappedPages {
         if (vfs.takesStores(firstIno)) {
             awaitCopies(LongStream.of(dropped)
                     .mapToObj(files::mapped)
-                    .filter(file -> file != null && file.isStorable())
+                    .filter(file -> file != null && file.isMappedWritable())
                     .toList());
-            files.late.awaitWritten(firstIno, lastIno);
+            files.deferred.awaitWritten(firstIno, lastIno);
         }
     }
 
     /** Before Linux 6.16 the kernel writes copies of dirty pages, and drops a page whose copy is still on its way. */
-    private void awaitCopies(List<WritableFile> storable) {
-        if (terms.minor() < Wire.MINOR_AWAITS_WRITE_BACK && !storable.isEmpty()) {
+    private void awaitCopies(List<WritableFile> mappedWritable) {
+        if (terms.minor() < Wire.MINOR_AWAITS_WRITE_BACK && !mappedWritable.isEmpty()) {
             barrier.await(
-                    storable.stream().mapToLong(file -> file.ino).toArray(),
-                    () -> storable.stream()
+                    mappedWritable.stream().mapToLong(file -> file.ino).toArray(),
+                    () -> mappedWritable.stream()
                             .mapToLong(file -> file.storesBegun.get())
                             .sum());
-            storable.forEach(file -> file.awaitStores(0, Long.MAX_VALUE));
+            mappedWritable.forEach(file -> file.awaitStores(0, Long.MAX_VALUE));
         }
     }
 
@@ -94,7 +94,7 @@ public final class MappedPages {
      */
     public boolean settle(long ino, long start, long end) {
         WritableFile file = files.mapped(ino);
-        if (file == null || start >= end || !file.isStorable() || !file.mayBeKept(start, end)) {
+        if (file == null || start >= end || !file.isMappedWritable() || !file.mayBeKept(start, end)) {
             return false;
         }
         withhold(file, start, end).close();
@@ -112,7 +112,7 @@ public final class MappedPages {
     /** As {@link CacheOwner#withhold}. */
     CacheOwner.Withheld withhold(long ino) {
         WritableFile file = files.mapped(ino);
-        if (file == null || !file.isStorable()) {
+        if (file == null || !file.isMappedWritable()) {
             return CacheOwner.Withheld.NONE;
         }
         boolean hadPages = file.mayBeKept();
@@ -143,11 +143,11 @@ public final class MappedPages {
         if (!notifier.isClosed()) {
             CallerThread.beforeBlocking();
             pages.dropUnlocked(ino, offset, mayBeLocked);
-            files.late.awaitWritten(ino, ino);
+            files.deferred.awaitWritten(ino, ino);
         }
     }
 
-    /** A change of a range has begun: READs of it that were in hand before begin again (rule R5). */
+    /** A change of a range has begun: READs of it that were in flight before begin again (rule R5). */
     public void overtakeFills(long ino, long start, long end) {
         replies.overtake(view -> view.node() == ino && view.start() < end && start < view.end());
     }

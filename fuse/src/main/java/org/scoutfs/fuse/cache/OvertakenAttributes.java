@@ -12,27 +12,27 @@ import org.scoutfs.host.CallerThread;
  * spec/fuse/coherence.md#dropping-attributes). After most changes it discards such a reply. It does not after a change
  * of names in a directory, nor before Linux 6.13 if it has evicted the inode, and would keep the attributes for a day.
  *
- * <p>A reply is made pending in {@link NameLeases}, or counts its lookup, and then asks {@link #isOvertaken}. A change
- * notes itself here and then looks for such replies. So one of the two sees the other. Safe for all threads.
+ * <p>A reply is made pending in {@link PendingReplies}, or counts its lookup, and then asks {@link #isOvertaken}. A
+ * change notes itself here and then looks for such replies. So one of the two sees the other. Safe for all threads.
  */
-public final class OvertakenAttributes {
+final class OvertakenAttributes {
     private static final int SLOTS = 1024;
 
     private final Terms terms;
     private final KernelGroups groups;
     private final DirectoryNodes directories;
-    private final NameLeases leases;
+    private final PendingReplies pending;
     private final InodeDropper inodes;
 
     /** Sequence number of the last such change, of the inodes that share a slot. */
     private final AtomicLongArray changed = new AtomicLongArray(SLOTS);
 
     OvertakenAttributes(
-            Terms terms, KernelGroups groups, DirectoryNodes directories, NameLeases leases, InodeDropper inodes) {
+            Terms terms, KernelGroups groups, DirectoryNodes directories, PendingReplies pending, InodeDropper inodes) {
         this.terms = terms;
         this.groups = groups;
         this.directories = directories;
-        this.leases = leases;
+        this.pending = pending;
         this.inodes = inodes;
     }
 
@@ -49,7 +49,7 @@ public final class OvertakenAttributes {
     /** A request of this thread has changed names in a directory, and is not answered yet. */
     void changedNames(int tid, long dir) {
         note(dir);
-        if (leases.mayApplyAttributes(tid, dir, directories.parentOf(dir))) {
+        if (pending.mayApplyAttributes(tid, dir, directories.parentOf(dir))) {
             CallerThread.beforeBlocking();
             if (terms.minor() < Wire.MINOR_OUTDATES_REPLIES) {
                 awaitCallers();
@@ -59,7 +59,7 @@ public final class OvertakenAttributes {
     }
 
     /** The kernel has given lookups back. If it has more, it makes the inode anew of another reply. */
-    public void evicted(long ino) {
+    void evicted(long ino) {
         if (terms.minor() < Wire.MINOR_COUNTS_EVICTIONS) {
             note(ino);
             if (groups.of(ino).has(ino, KernelGroup.ATTRIBUTES)) {
@@ -70,7 +70,7 @@ public final class OvertakenAttributes {
     }
 
     private void awaitCallers() {
-        leases.awaitCallers(any -> true, () -> {});
+        pending.awaitCallers(any -> true, () -> {});
     }
 
     private void note(long ino) {

@@ -25,7 +25,7 @@ import org.scoutfs.libc.Platform;
  * <p>The kernel locks the folios of a READ until it is answered, and an invalidation waits for locked folios. A READ
  * that waits for the very lock being revoked would so keep the revocation waiting for itself. Its folios hold nothing
  * yet; so everything around the READs in our hands is invalidated, and a notification that is stuck behind a READ that
- * was not in hand yet is left behind and replaced.
+ * was not in flight yet is left behind and replaced.
  */
 final class PageDropper {
     private static final long STALL_NANOS = 2_000_000;
@@ -34,8 +34,8 @@ final class PageDropper {
     private static final long EDGE_NANOS = 20_000_000;
 
     /**
-     * How long a page may resist that a request in hand has locked, or has not; a busy machine needs some time to drop
-     * one.
+     * How long a page may resist that a request in flight has locked, or has not; a busy machine needs some time to
+     * drop one.
      */
     private static final long LOCKED_NANOS = 100_000_000;
 
@@ -84,7 +84,7 @@ final class PageDropper {
     /**
      * The page with this byte, unless it is locked: then nothing can be stored in it.
      *
-     * @param mayBeLocked by the request in hand, which is answered after this
+     * @param mayBeLocked by the current request, which is answered after this
      */
     void dropUnlocked(long ino, long offset, boolean mayBeLocked) {
         submit(ino, List.of(pages(offset, offset + 1)))

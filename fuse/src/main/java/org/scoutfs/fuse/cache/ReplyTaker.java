@@ -6,7 +6,7 @@ import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
 
 /**
- * The thread that is sent the reply in hand, and applies it when it comes to run. The kernel does not tell when it has
+ * The thread that is sent the current reply, and applies it when it comes to run. The kernel does not tell when it has
  * (rules L1 and L5 of spec/fuse/coherence.md#names-with-a-lease). Safe for all threads.
  */
 final class ReplyTaker {

@@ -23,7 +23,7 @@ public final class CallerCredentials implements Credentials {
     private int pid;
     private int umask;
     private int supplementaryGroup;
-    private boolean looked;
+    private boolean loaded;
     private int[] groups = new int[0];
     private long effective;
     private boolean checked;
@@ -41,7 +41,7 @@ public final class CallerCredentials implements Credentials {
         pid = newPid;
         umask = 0;
         supplementaryGroup = -1;
-        looked = false;
+        loaded = false;
         checked = true;
     }
 
@@ -78,7 +78,7 @@ public final class CallerCredentials implements Credentials {
         if (wanted == gid || (supplementaryGroup != -1 && wanted == supplementaryGroup)) {
             return true;
         }
-        look();
+        load();
         for (int group : groups) {
             if (group == wanted) {
                 return true;
@@ -89,14 +89,14 @@ public final class CallerCredentials implements Credentials {
 
     @Override
     public Set<Integer> groups() {
-        look();
+        load();
         return Arrays.stream(groups).boxed().collect(Collectors.toSet());
     }
 
     /** Root of a container has capabilities there and none here. */
     @Override
     public boolean capable(Capability capability) {
-        look();
+        load();
         return (effective >>> capability.number() & 1) != 0;
     }
 
@@ -121,11 +121,11 @@ public final class CallerCredentials implements Credentials {
         return true;
     }
 
-    private void look() {
-        if (looked) {
+    private void load() {
+        if (loaded) {
             return;
         }
-        looked = true;
+        loaded = true;
         groups = new int[0];
         effective = 0;
         if (pid == 0) {

@@ -25,7 +25,7 @@ public final class MemoryCopies {
 
     private static final int MAX_IDLE = 4;
     /** How often a caller is looked after during a copy that takes its time. */
-    private static final long LOOK_MS = 200;
+    private static final long POLL_MS = 200;
 
     private final HostThreads threads;
 
@@ -118,7 +118,7 @@ public final class MemoryCopies {
             try {
                 while (true) {
                     try {
-                        if (done.tryAcquire(LOOK_MS, TimeUnit.MILLISECONDS)) {
+                        if (done.tryAcquire(POLL_MS, TimeUnit.MILLISECONDS)) {
                             return result;
                         }
                         if (new CallerState(ProcessFiles.PROC).isKilled(newTid)) {

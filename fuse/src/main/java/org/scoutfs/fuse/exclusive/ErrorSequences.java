@@ -18,7 +18,7 @@ final class ErrorSequences {
 
     /** Only for files that have lost something. */
     @GuardedBy("this")
-    private final Map<Caller, Long> told = new LinkedHashMap<>();
+    private final Map<Caller, Long> reported = new LinkedHashMap<>();
 
     /** @return whether the file has lost contents since this was asked last */
     boolean learns(long ino, int pid, long losses) {
@@ -26,9 +26,9 @@ final class ErrorSequences {
             return false;
         }
         synchronized (this) {
-            Long before = told.put(new Caller(ino, pid), losses);
-            if (told.size() > MOST) {
-                told.remove(told.keySet().iterator().next());
+            Long before = reported.put(new Caller(ino, pid), losses);
+            if (reported.size() > MOST) {
+                reported.remove(reported.keySet().iterator().next());
             }
             return before == null || before < losses;
         }

@@ -14,12 +14,12 @@ import org.scoutfs.vfs.Vfs;
 public class OpenFiles {
     public final Handles handles = new Handles();
     public final WritableFiles writable = new WritableFiles();
-    public final LateStores late;
+    public final DeferredWriteback deferred;
     protected final Vfs vfs;
 
     public OpenFiles(Vfs vfs, Host host) {
         this.vfs = vfs;
-        this.late = new LateStores(vfs, host.clock(), host.threads());
+        this.deferred = new DeferredWriteback(vfs, host.clock(), host.threads());
     }
 
     /** Whether the kernel opens files without asking: then any file may be open for writing, and mapped. */
@@ -27,7 +27,7 @@ public class OpenFiles {
         return false;
     }
 
-    /** The reply in hand gives the kernel an open file. @return the number by which requests name it */
+    /** The current reply gives the kernel an open file. @return the number by which requests name it */
     public long give(Exchange x, Handle handle) {
         long fh = handles.add(handle, x.index());
         x.givesHandle(fh);
@@ -82,7 +82,7 @@ public class OpenFiles {
 
     /** The kernel has gone: the file system gets back all that was open. */
     public final void releaseAll() {
-        late.awaitWritten(0, -1);
+        deferred.awaitWritten(0, -1);
         handles.drain(this::release);
     }
 }

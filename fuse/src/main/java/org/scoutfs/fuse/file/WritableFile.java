@@ -14,8 +14,8 @@ import org.scoutfs.libc.Platform;
 /**
  * A file that is open for writing here. Its contents change in two ways which the kernel does not bring together: by
  * writes past its pages, and by stores into these through a mapping. A page that was filled before a write, stored into
- * and written back after it would bring the old bytes back beside the new one. So {@code PastPages} and the READs that
- * fill pages go by these rules:
+ * and written back after it would bring the old bytes back beside the new one. So {@code DirectIoCoherence} and the
+ * READs that fill pages go by these rules:
  *
  * <ul>
  *   <li>No page of a range is filled while that range is being changed: fills wait, in {@link #fill}.
@@ -35,8 +35,8 @@ import org.scoutfs.libc.Platform;
  *   end: fills go on                                  answer; window is closed
  * </pre>
  *
- * <p>A fill passes (1) before (a) and is in hand at (b); or it comes later and waits. In the first case it finds out at
- * (3), or has opened its window before (c). All this is done only if the kernel may have pages of the range: a file
+ * <p>A fill passes (1) before (a) and is in flight at (b); or it comes later and waits. In the first case it finds out
+ * at (3), or has opened its window before (c). All this is done only if the kernel may have pages of the range: a file
  * that is neither mapped nor read through the page cache costs a monitor.
  *
  * <p>Writes through the page cache begin and end here, too: their data are in the kernel's pages before they are in the
@@ -56,7 +56,7 @@ public final class WritableFile {
      * Can be mapped shared and writable: pages may be changed without notice, so they are filled under the lock for
      * writing only.
      */
-    private volatile boolean storable;
+    private volatile boolean mappedWritable;
 
     @GuardedBy("this")
     private final List<Range> changes = new ArrayList<>(2);
@@ -120,12 +120,13 @@ public final class WritableFile {
         }
     }
 
-    public boolean isStorable() {
-        return storable;
+    /** Whether a program may have it mapped so that it can store into its pages. */
+    public boolean isMappedWritable() {
+        return mappedWritable;
     }
 
-    void setStorable(boolean now) {
-        storable = now;
+    void setMappedWritable(boolean now) {
+        mappedWritable = now;
     }
 
     /** It may have got bytes behind the end that the kernel knows. */

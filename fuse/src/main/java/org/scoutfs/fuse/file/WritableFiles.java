@@ -18,13 +18,13 @@ public final class WritableFiles {
 
     /** Those with O_RDWR handles: few among many. */
     @GuardedBy("this")
-    private final LongTable<WritableFile> storable = new LongTable<>();
+    private final LongTable<WritableFile> mappedWritable = new LongTable<>();
 
     /** How often a file was entered, for those that share a slot. */
     private final AtomicIntegerArray entered = new AtomicIntegerArray(SLOTS);
 
     private volatile int size;
-    private volatile int storableSize;
+    private volatile int mappedWritableCount;
 
     /**
      * @param storing O_RDWR
@@ -40,9 +40,9 @@ public final class WritableFiles {
         }
         file.handles++;
         if (storing && file.storingHandles++ == 0) {
-            file.setStorable(true);
-            storable.put(ino, file);
-            storableSize = storable.size();
+            file.setMappedWritable(true);
+            mappedWritable.put(ino, file);
+            mappedWritableCount = mappedWritable.size();
         }
         return file;
     }
@@ -50,9 +50,9 @@ public final class WritableFiles {
     /** @param storing as when it was opened */
     public synchronized void released(WritableFile file, boolean storing) {
         if (storing && --file.storingHandles == 0) {
-            file.setStorable(false);
-            storable.remove(file.ino);
-            storableSize = storable.size();
+            file.setMappedWritable(false);
+            mappedWritable.remove(file.ino);
+            mappedWritableCount = mappedWritable.size();
         }
         if (--file.handles == 0) {
             files.remove(file.ino);
@@ -82,22 +82,22 @@ public final class WritableFiles {
         return LongTable.hash(ino) & SLOTS - 1;
     }
 
-    public boolean isStorable(long ino) {
-        if (storableSize == 0) {
+    public boolean isMappedWritable(long ino) {
+        if (mappedWritableCount == 0) {
             return false;
         }
         synchronized (this) {
-            return storable.get(ino) != null;
+            return mappedWritable.get(ino) != null;
         }
     }
 
-    /** Inode numbers of storable files in this range, unsigned, both ends included. */
-    public long[] storableWithin(long first, long last) {
-        if (storableSize == 0) {
+    /** Inode numbers of files that may be mapped writable in this range, unsigned, both ends included. */
+    public long[] mappedWritableWithin(long first, long last) {
+        if (mappedWritableCount == 0) {
             return new long[0];
         }
         synchronized (this) {
-            return Arrays.stream(storable.keys())
+            return Arrays.stream(mappedWritable.keys())
                     .filter(ino -> Long.compareUnsigned(first, ino) <= 0 && Long.compareUnsigned(ino, last) <= 0)
                     .toArray();
         }

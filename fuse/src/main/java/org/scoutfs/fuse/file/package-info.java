@@ -3,11 +3,11 @@
  *
  * <p>{@link org.scoutfs.fuse.file.OpenFiles} finds the open file of a request.
  * {@link org.scoutfs.fuse.file.WritableFile} tells how writes, and what was stored into the kernel's pages beside them,
- * come together in one file; {@link org.scoutfs.fuse.file.LateStores} keeps what the kernel writes back while the
- * cluster can take nothing.
+ * come together in one file; {@link org.scoutfs.fuse.file.DeferredWriteback} keeps what the kernel writes back while
+ * the cluster can take nothing.
  *
  * <p><b>Locks</b>, held for memory accesses only and taken alone: {@code Handles} part, {@code WritableFiles},
- * {@code WritableFile}, {@code LateStores}.
+ * {@code WritableFile}, {@code DeferredWriteback}.
  */
 @NullMarked
 package org.scoutfs.fuse.file;

@@ -13,7 +13,7 @@ import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.Vfs;
 
-/** One ioctl in hand: what came with it, whose it is, and what its caller's structure becomes. Used by one thread. */
+/** One ioctl in flight: what came with it, whose it is, and what its caller's structure becomes. Used by one thread. */
 public final class IoctlCall {
     private final Vfs vfs;
     private final Credentials who;

@@ -23,7 +23,7 @@ public final class LiveFlags implements AccessTimes, AutoCloseable {
     private static final String TABLE = "/proc/thread-self/mountinfo";
 
     /** Some changes of a file system as a whole are not announced. */
-    private static final long LOOK_SECONDS = 5;
+    private static final long POLL_SECONDS = 5;
 
     private final @Nullable DeviceNumber device;
     private final int mountId;
@@ -36,7 +36,7 @@ public final class LiveFlags implements AccessTimes, AutoCloseable {
 
     private volatile long flags;
     private volatile long askedAt;
-    private long lookedAt;
+    private long polledAt;
     private boolean closed;
 
     /**
@@ -50,7 +50,7 @@ public final class LiveFlags implements AccessTimes, AutoCloseable {
         this.seconds = seconds;
         this.flags = entry == null ? MountFlag.complete(asked) : entry.flags();
         this.askedAt = seconds.getAsLong();
-        this.lookedAt = askedAt;
+        this.polledAt = askedAt;
         this.table = device == null ? -1 : Descriptors.open(TABLE, OpenFlags.O_CLOEXEC);
     }
 
@@ -98,13 +98,13 @@ public final class LiveFlags implements AccessTimes, AutoCloseable {
         return MountFlag.READ_ONLY.in(flags);
     }
 
-    private synchronized void ask(long now, boolean look) {
+    private synchronized void ask(long now, boolean force) {
         askedAt = now;
         if (closed || device == null) {
             return;
         }
-        if (table < 0 || look || MountCalls.isBroken(table) || now - lookedAt >= LOOK_SECONDS) {
-            lookedAt = now;
+        if (table < 0 || force || MountCalls.isBroken(table) || now - polledAt >= POLL_SECONDS) {
+            polledAt = now;
             try {
                 MountTable.Entry entry = MountTable.read().place(mountId, device);
                 if (entry != null) {

@@ -32,11 +32,11 @@ public final class NotificationSender {
 
     private final FuseDevice device;
     private final LongFunction<long[]> nodes;
-    private final @Nullable NotificationNotes notes;
+    private final @Nullable NotificationRecords notes;
     private final MemorySegment message = Arena.ofAuto().allocate(BYTES, 8);
     private final MemorySegment vectors = Arena.ofAuto().allocate(32, 8);
 
-    NotificationSender(FuseDevice device, LongFunction<long[]> nodes, @Nullable NotificationNotes notes) {
+    NotificationSender(FuseDevice device, LongFunction<long[]> nodes, @Nullable NotificationRecords notes) {
         this.notes = notes;
         this.device = device;
         this.nodes = nodes;

@@ -48,7 +48,7 @@ public final class Notifier implements AutoCloseable {
     private int nextName;
 
     private volatile boolean closed;
-    private volatile @Nullable NotificationNotes notes;
+    private volatile @Nullable NotificationRecords notes;
 
     /** @param nodes the node ids by which the kernel knows an inode */
     public Notifier(FuseDevice device, LongFunction<long[]> nodes, HostThreads threads, Counters counters) {
@@ -59,7 +59,7 @@ public final class Notifier implements AutoCloseable {
     }
 
     /** For a mount that can outlive its daemon; before the first notification. */
-    public void keepNotes(NotificationNotes kept) {
+    public void recordIn(NotificationRecords kept) {
         notes = kept;
     }
 

@@ -114,7 +114,7 @@ public final class RequestBarrier {
     private Result passAll(long[] inos, long deadline) {
         while (true) {
             // With so many requests in the background the kernel holds further ones back, and the marker passes them.
-            long before = backgroundBegun() - backgroundInHand();
+            long before = backgroundBegun() - backgroundInFlight();
             Result result = pass(inos, deadline);
             if (result != Result.PASSED || backgroundBegun() - before < terms.maxBackground()) {
                 return result;
@@ -146,12 +146,12 @@ public final class RequestBarrier {
     private Result mark(long[] inos, long deadline) {
         long number = sent.incrementAndGet();
         int[] error = {0};
-        boolean told = notifier.submit(1, (sender, i) -> error[0] = sender.retrieveNothing(inos, number))
+        boolean notified = notifier.submit(1, (sender, i) -> error[0] = sender.retrieveNothing(inos, number))
                 .await(clock, deadline - clock.nanoTime());
-        if (told && error[0] != 0) {
+        if (notified && error[0] != 0) {
             return error[0] == -Errno.ENOENT.number() ? Result.NO_FILES : Result.NO_MARKER;
         }
-        return told && awaitMarker(number, deadline) && clock.nanoTime() - deadline < 0
+        return notified && awaitMarker(number, deadline) && clock.nanoTime() - deadline < 0
                 ? Result.PASSED
                 : Result.TOO_LATE;
     }
@@ -191,7 +191,7 @@ public final class RequestBarrier {
         return background.stream().mapToLong(Counter::get).sum();
     }
 
-    private long backgroundInHand() {
+    private long backgroundInFlight() {
         return Stream.concat(
                         readers.all().stream()
                                 .map(reader -> reader.exchange().inFlight().view()),

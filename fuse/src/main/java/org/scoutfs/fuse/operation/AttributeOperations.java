@@ -28,12 +28,12 @@ final class AttributeOperations {
 
     private final Session session;
     private final KernelCache cache;
-    private final PastPages pastPages;
+    private final DirectIoCoherence directIo;
 
-    AttributeOperations(Session session, PastPages pastPages) {
+    AttributeOperations(Session session, DirectIoCoherence directIo) {
         this.session = session;
         this.cache = session.cache;
-        this.pastPages = pastPages;
+        this.directIo = directIo;
     }
 
     int getattr(Exchange x) throws FsException {
@@ -82,7 +82,7 @@ final class AttributeOperations {
                 time(r, valid, SetattrIn.VALID_CTIME, 0, SetattrIn.CTIME, SetattrIn.CTIME_NSEC),
                 has(valid, SetattrIn.VALID_KILL_SUIDGID));
         if (changes.size() == null) {
-            cache.mapped.settleTimes(x.ino());
+            cache.mapped().settleTimes(x.ino());
             return session.grants.attributes(x, session.vfs.setattr(x.caller(), x.ino(), changes));
         }
         Handle handle = has(valid, SetattrIn.VALID_FH) ? session.files.handles.find(r.int64(SetattrIn.FH)) : null;
@@ -90,7 +90,7 @@ final class AttributeOperations {
             handle.wrote(changes.size());
         }
 
-        return session.grants.attributes(x, pastPages.resize(x.caller(), x.ino(), changes, changes.size()));
+        return session.grants.attributes(x, directIo.resize(x.caller(), x.ino(), changes, changes.size()));
     }
 
     int access(Exchange x) throws FsException {
@@ -103,14 +103,14 @@ final class AttributeOperations {
     }
 
     int syncfs(Exchange x) throws FsException {
-        session.files.late.await(0, -1);
+        session.files.deferred.await(0, -1);
         session.vfs.syncfs();
         return 0;
     }
 
     int fsync(Exchange x) throws FsException {
-        if (!session.files.late.isEmpty()) {
-            session.files.late.checkLost(x.ino());
+        if (!session.files.deferred.isEmpty()) {
+            session.files.deferred.checkLost(x.ino());
         }
         boolean lost;
         try {

@@ -36,11 +36,11 @@ final class ConnectionOperations {
         session.listed.lost();
         session.grants.forget(node, lookups);
         session.watch.forgotten(node, lookups);
-        session.cache.overtaken.evicted(NodeId.ino(node));
+        session.cache.evicted(NodeId.ino(node));
     }
 
     int notifyReply(Exchange x) {
-        session.cache.barrier.arrived(x.request().unique());
+        session.cache.barrier().arrived(x.request().unique());
         return Exchange.NO_REPLY;
     }
 

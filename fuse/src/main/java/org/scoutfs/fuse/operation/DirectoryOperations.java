@@ -191,7 +191,7 @@ public final class DirectoryOperations {
             if (node != 0) {
                 int type = body.get(JAVA_INT, at + EntryOut.SIZE + Dirent.TYPE);
                 if (type == DT_DIR) {
-                    session.cache.directories.giveListed(node, x.request().nodeId(), name(body, at));
+                    session.directories.giveListed(node, x.request().nodeId(), name(body, at));
                 }
                 Grants.Given given = grants.lookup(x, NodeId.ino(node), type == DT_REG, kept);
                 body.set(JAVA_LONG, at + EntryOut.ATTR_VALID, given.attributeSeconds());
@@ -217,7 +217,7 @@ public final class DirectoryOperations {
         return name;
     }
 
-    /** The node ids of which the reply in hand gives a lookup with a listing. */
+    /** The node ids of which the current reply gives a lookup with a listing. */
     public static void forEachListed(Exchange x, LongConsumer action) {
         forEachNode(x.reply().body(), x.givenListing(), (node, at) -> action.accept(node));
     }
@@ -292,7 +292,7 @@ public final class DirectoryOperations {
                 return 0;
             }
             return Modes.isDirectory(attributes.mode())
-                    ? session.cache.directories.listed(attributes.ino(), parent, name)
+                    ? session.directories.listed(attributes.ino(), parent, name)
                     : NodeId.of(attributes.ino());
         }
 

@@ -116,7 +116,7 @@ public final class Dispatcher implements RequestHandler {
         return true;
     }
 
-    /** Callers get errors, and nothing waits for the request in hand any more. */
+    /** Callers get errors, and nothing waits for the current request any more. */
     @Override
     public void failed(Source source, Throwable failure) {
         // The log comes last: there may be no memory for it.
@@ -221,7 +221,7 @@ public final class Dispatcher implements RequestHandler {
         row.count().increment();
         try {
             if (row.kind().has(RequestKind.Trait.AFTER_STORES)) {
-                session.files.late.await(x.ino());
+                session.files.deferred.await(x.ino());
             }
             if (session.terms.onlyRoot() && isChecked(x.request(), row.kind())) {
                 x.caller().unchecked(clock.nanoTime());
@@ -273,7 +273,7 @@ public final class Dispatcher implements RequestHandler {
         }
         int error = Math.min(result, 0);
         if (error != ESTALE) {
-            session.cache.restarts.answered(x.request().pid(), x.inFlight().type());
+            session.cache.answered(x);
         }
         if (error != 0) {
             takeBack(x);

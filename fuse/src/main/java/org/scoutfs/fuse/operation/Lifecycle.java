@@ -6,7 +6,7 @@ import org.scoutfs.fuse.transport.Exchange;
 public interface Lifecycle {
     /**
      * The caller of the request with this unique number was interrupted. @return false if no reader has that request in
-     * hand
+     * flight
      */
     boolean interrupt(long unique);
 

@@ -25,12 +25,12 @@ final class LockOperations {
     private final GrownFiles grown;
 
     /** {@link FileLocks#handovers} after which the kernel was told all sizes. */
-    private volatile long sizesTold = -1;
+    private volatile long sizesSent = -1;
 
     LockOperations(Session session, FileLocks locks, Counters counters) {
         this.guard = new WalGuard(session.vfs, locks, counters.get("file_lock_wal_refused"));
         this.locks = locks;
-        this.grown = session.cache.grown;
+        this.grown = session.cache.grown();
     }
 
     int get(Exchange x) throws FsException {
@@ -61,7 +61,7 @@ final class LockOperations {
         } else if (!guard.tryLock(x.ino(), lock(r), locker(r))) {
             return -Errno.EAGAIN.number();
         }
-        tellSizes(x);
+        sendSizes(x);
         return 0;
     }
 
@@ -69,12 +69,12 @@ final class LockOperations {
      * The last holder may have made a file longer, this one or another, and a mapping gets SIGBUS behind the end that
      * the kernel knows. All else that the kernel keeps has gone with the cluster locks.
      */
-    private void tellSizes(Exchange x) {
+    private void sendSizes(Exchange x) {
         long handovers = locks.handovers();
-        if (handovers != sizesTold) {
-            grown.tellAll();
+        if (handovers != sizesSent) {
+            grown.sendAll();
             if (!x.isKilled()) {
-                sizesTold = handovers;
+                sizesSent = handovers;
             }
         }
     }

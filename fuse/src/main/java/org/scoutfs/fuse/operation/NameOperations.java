@@ -34,7 +34,7 @@ final class NameOperations {
         byte[] name = x.request().name(0);
         long dir = x.ino();
         if (!NodeId.isFirst(x.request().nodeId())
-                && !cache.directories.has(x.request().nodeId())) {
+                && !session.directories.has(x.request().nodeId())) {
             throw new FsException(Errno.ESTALE, "a file handle of an inode that there cannot be");
         }
         x.inFlight().at(DirectoryNodes.place(x.request().nodeId(), name));
@@ -46,7 +46,7 @@ final class NameOperations {
             return withoutName(x, found);
         }
         if (Modes.isDirectory(found.mode())
-                && cache.directories.find(found.ino(), x.request().nodeId(), name)) {
+                && session.directories.find(found.ino(), x.request().nodeId(), name)) {
             cache.dropDirectory(found.ino());
         }
         return session.grants.entry(x, dir, name, found);
@@ -126,7 +126,7 @@ final class NameOperations {
         cache.changedNames(x, x.ino());
         cache.changedNames(x, newDir);
         if (moved != 0) {
-            cache.directories.rename(moved, x.request().nodeId(), name, newParent, newName);
+            session.directories.rename(moved, x.request().nodeId(), name, newParent, newName);
         }
         session.grants.moved(x, x.ino(), newDir);
         return 0;
@@ -151,7 +151,7 @@ final class NameOperations {
         long ino = found.ino();
         long node = ino == x.ino() ? x.request().nodeId() : NodeId.of(ino);
         if (Modes.isDirectory(found.mode())) {
-            cache.directories.giveByNumber(node, 1);
+            session.directories.giveByNumber(node, 1);
         }
         return session.grants.entryWithoutName(x, node, found);
     }

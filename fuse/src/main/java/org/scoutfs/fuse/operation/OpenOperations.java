@@ -77,7 +77,7 @@ final class OpenOperations {
             throw e;
         }
         if ((flags & Modes.O_TRUNC) != 0) {
-            cache.grown.truncated(ino);
+            cache.grown().truncated(ino);
         }
         return handle;
     }
@@ -106,7 +106,7 @@ final class OpenOperations {
      * done so already gets the file that is there, as if the kernel had looked it up and checked permissions.
      */
     private int openInstead(Exchange x, byte[] name, int flags) throws FsException {
-        if (cache.restarts.beginsAnew(x.inFlight().view())) {
+        if (cache.retriesAtStale(x)) {
             throw new FsException(Errno.ESTALE);
         }
         long ino = session.vfs.lookup(x.caller(), x.ino(), name).ino();
@@ -154,7 +154,7 @@ final class OpenOperations {
         Handle handle = session.files.handles.get(fh);
         long end = handle.takeWrittenEnd();
         if (end != 0) {
-            cache.closed.closed(handle.ino(), end);
+            cache.closed(handle.ino(), end);
         }
         return 0;
     }
@@ -175,7 +175,7 @@ final class OpenOperations {
     private Handle handle(OpenFile file, int flags, boolean created) {
         int access = flags & Modes.O_ACCMODE;
         boolean mapsDirect = session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP);
-        boolean direct = !session.terms.keepsAttributes() || isPastPages(file, flags, mapsDirect);
+        boolean direct = !session.terms.keepsAttributes() || bypassesPages(file, flags, mapsDirect);
         if (!Modes.isWritable(access)) {
             return knowing(new Handle(file, false, direct, null));
         }
@@ -186,7 +186,7 @@ final class OpenOperations {
                 file, false, direct, session.files.writable.opened(file.ino(), access == Modes.O_RDWR, keptBefore)));
     }
 
-    private boolean isPastPages(OpenFile file, int flags, boolean mapsDirect) {
+    private boolean bypassesPages(OpenFile file, int flags, boolean mapsDirect) {
         int access = flags & Modes.O_ACCMODE;
         return access == Modes.O_WRONLY
                 // A read past the page cache can be interrupted, and asks for no more than is wanted; and it does not

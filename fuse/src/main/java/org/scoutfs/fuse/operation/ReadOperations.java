@@ -21,18 +21,18 @@ import org.scoutfs.vfs.Vfs;
 final class ReadOperations {
     private final Session session;
     private final GrownFiles grown;
-    private final PastPages pastPages;
+    private final DirectIoCoherence directIo;
 
     /**
      * A write-back zeroes the last page behind the end that the kernel knows: it has to know the end first (rule R6).
      */
     private final boolean wipesBehindEnd;
 
-    ReadOperations(Session session, PastPages pastPages) {
+    ReadOperations(Session session, DirectIoCoherence directIo) {
         this.session = session;
-        this.grown = session.cache.grown;
+        this.grown = session.cache.grown();
         this.wipesBehindEnd = session.terms.minor() >= Wire.MINOR_WIPES_BEHIND_END;
-        this.pastPages = pastPages;
+        this.directIo = directIo;
     }
 
     int read(Exchange x) throws FsException {
@@ -55,13 +55,13 @@ final class ReadOperations {
             x.inFlight().bytes(InFlight.Kind.BUFFERED_READ, offset, offset + size);
         }
         // Not before its pages are known: these stores may wait for a revocation that has to leave them out.
-        session.files.late.await(handle.ino());
+        session.files.deferred.await(handle.ino());
         return direct ? directRead(x, handle, offset, dst) : cachedRead(x, handle, offset, dst);
     }
 
     private int directRead(Exchange x, Handle handle, long offset, MemorySegment dst) throws FsException {
         if (!grown.isStale(handle.ino())) {
-            int n = pastPages.read(handle, offset, dst, PageFill.NONE);
+            int n = directIo.read(handle, offset, dst, PageFill.NONE);
             // The file's lock may have gone and come back meanwhile.
             if (!grown.isStale(handle.ino())) {
                 return n;
@@ -69,9 +69,9 @@ final class ReadOperations {
         }
         Window window = new Window(x, handle.ino());
         try {
-            return pastPages.read(handle, offset, dst, window);
+            return directIo.read(handle, offset, dst, window);
         } finally {
-            window.tell();
+            window.sendSize();
         }
     }
 
@@ -90,25 +90,25 @@ final class ReadOperations {
         for (; ; ) {
             int generation = session.files.writable.generation(ino);
             WritableFile writable = session.files.writable.get(ino);
-            boolean storable = writable == null ? session.files.opensUnasked() : writable.isStorable();
+            boolean mappedWritable = writable == null ? session.files.opensUnasked() : writable.isMappedWritable();
             x.overtaken(0);
             if (writable != null) {
                 writable.fill(offset, offset + dst.byteSize());
-                if (storable && wipesBehindEnd) {
+                if (mappedWritable && wipesBehindEnd) {
                     writable.ifGrown(() -> grown.grownHere(ino));
                 }
             }
             int n;
             try {
-                n = session.vfs.readPages(handle.file, offset, dst, storable, window);
+                n = session.vfs.readPages(handle.file, offset, dst, mappedWritable, window);
             } finally {
-                window.tell();
+                window.sendSize();
             }
             // Not before: there are no pages yet, and the kernel must not be told to forget the inode in vain while it
             // waits for us. An opener counts itself before it looks for pages, and we look for openers after: one of
             // the two sees the other.
-            boolean late = !session.groups.of(ino).giveContents(ino, KernelGroup.PAGES, x.since(), storable)
-                    || (!storable && session.files.writable.isStorable(ino));
+            boolean late = !session.groups.of(ino).giveContents(ino, KernelGroup.PAGES, x.since(), mappedWritable)
+                    || (!mappedWritable && session.files.writable.isMappedWritable(ino));
             boolean unseen = session.files.writable.generation(ino) != generation;
             if (!late && !unseen && !x.isOvertaken()) {
                 return n;
@@ -153,10 +153,10 @@ final class ReadOperations {
         }
 
         /** After each read, also if it failed: somebody may wait for it. */
-        void tell() {
+        void sendSize() {
             if (held) {
                 held = false;
-                grown.tell(ino, sizeBytes, truncations);
+                grown.send(ino, sizeBytes, truncations);
             } else {
                 grown.await(ino, ino);
             }
@@ -170,7 +170,7 @@ final class ReadOperations {
         if (whence != Vfs.SEEK_DATA && whence != Vfs.SEEK_HOLE) {
             throw new FsException(Errno.EINVAL);
         }
-        x.reply().put64(0, pastPages.seek(handle, r.int64(LseekIn.OFFSET), whence));
+        x.reply().put64(0, directIo.seek(handle, r.int64(LseekIn.OFFSET), whence));
         return 8;
     }
 }

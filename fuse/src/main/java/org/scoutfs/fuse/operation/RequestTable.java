@@ -14,7 +14,7 @@ import static org.scoutfs.fuse.protocol.RequestKind.Trait.FORGETS;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.LISTS;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.NO_CALLER;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.ON_THE_WAY;
-import static org.scoutfs.fuse.protocol.RequestKind.Trait.TELLS_SIZE;
+import static org.scoutfs.fuse.protocol.RequestKind.Trait.REPORTS_SIZE;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.UNAWAITED;
 
 import java.util.EnumSet;
@@ -34,7 +34,7 @@ import org.scoutfs.fuse.transport.Exchange;
  * ({@link RequestKind} explains the columns). A new opcode needs its number in {@link Opcode} and a row here.
  */
 final class RequestTable {
-    /** Executes the request in hand. */
+    /** Executes the current request. */
     @FunctionalInterface
     interface Handler {
         /** @return the length of the reply's body, a negated errno, or {@link Exchange#NO_REPLY} */
@@ -52,13 +52,13 @@ final class RequestTable {
     /** @param device MAJ:MIN of this mount, empty if it is not known */
     RequestTable(Session session, Lifecycle lifecycle, String device, Counters counters) {
         this.counters = counters;
-        var pastPages = new PastPages(session);
+        var directIo = new DirectIoCoherence(session);
         var names = new NameOperations(session);
-        var attributes = new AttributeOperations(session, pastPages);
+        var attributes = new AttributeOperations(session, directIo);
         var directories = new DirectoryOperations(session);
         var opens = new OpenOperations(session);
-        var reads = new ReadOperations(session, pastPages);
-        var writes = new WriteOperations(session, pastPages);
+        var reads = new ReadOperations(session, directIo);
+        var writes = new WriteOperations(session, directIo);
         var ioctls = new IoctlOperations(session, device);
         var connection = new ConnectionOperations(session, lifecycle);
         boolean unasked = session.files.opensUnasked();
@@ -75,7 +75,7 @@ final class RequestTable {
         row(Opcode.RENAME2, names::rename2, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
         row(Opcode.LINK, names::link, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
 
-        row(Opcode.GETATTR, attributes::getattr, FREE, READS, NEVER, ON_THE_WAY, TELLS_SIZE);
+        row(Opcode.GETATTR, attributes::getattr, FREE, READS, NEVER, ON_THE_WAY, REPORTS_SIZE);
         row(Opcode.STATX, attributes::statx, FREE, READS, NEVER);
         row(Opcode.SETATTR, attributes::setattr, EXCLUSIVE, CHANGES, BY_DAEMON, CHECKED, AFTER_STORES);
         row(Opcode.ACCESS, attributes::access, FREE, CHANGES, NEVER);
@@ -99,7 +99,7 @@ final class RequestTable {
         row(Opcode.FLUSH, unasked ? UNWANTED : opens::flush, FREE, CHANGES, NEVER);
         row(Opcode.RELEASE, opens::release, FREE, CHANGES, NEVER, AFTER_STORES, NO_CALLER, UNAWAITED);
 
-        row(Opcode.READ, reads::read, FREE, READS, BY_DAEMON, NO_CALLER, TELLS_SIZE);
+        row(Opcode.READ, reads::read, FREE, READS, BY_DAEMON, NO_CALLER, REPORTS_SIZE);
         row(Opcode.LSEEK, reads::lseek, FREE, READS, NEVER, AFTER_STORES);
         row(Opcode.WRITE, writes::write, FREE, CHANGES, BY_DAEMON, NO_CALLER);
         row(Opcode.FALLOCATE, writes::fallocate, FREE, CHANGES, NEVER, AFTER_STORES);

@@ -7,6 +7,7 @@ import org.scoutfs.counter.Troubles;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fs.Attributes;
+import org.scoutfs.fuse.cache.DirectoryNodes;
 import org.scoutfs.fuse.cache.Grants;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
@@ -30,6 +31,7 @@ public final class Session {
     final OpenFiles files;
     final KernelCache cache;
     final KernelGroups groups;
+    final DirectoryNodes directories;
     final Grants grants;
     final RequestWatch watch;
     final ListedDirectories listed;
@@ -44,14 +46,12 @@ public final class Session {
     /** The kernel has let go: callers wait no more, and their thread ids may be those of others. */
     private volatile boolean disconnected;
 
-    public Session(Vfs vfs, Terms terms, OpenFiles files, KernelCache cache, Host host, Counters counters) {
-        this(vfs, terms, files, cache, RequestWatch.NONE, host, counters);
-    }
-
     public Session(
             Vfs vfs,
             Terms terms,
             OpenFiles files,
+            KernelGroups groups,
+            DirectoryNodes directories,
             KernelCache cache,
             RequestWatch watch,
             Host host,
@@ -63,8 +63,9 @@ public final class Session {
         this.locks = terms.sendsLocks() ? vfs.fileLocks() : null;
         this.files = files;
         this.cache = cache;
-        this.groups = cache.groups;
-        this.grants = cache.grants;
+        this.groups = groups;
+        this.directories = directories;
+        this.grants = cache.grants();
         this.listed = new ListedDirectories(host.clock());
         this.copies = new MemoryCopies(host.threads());
         this.troubles = counters.troubles();
@@ -72,7 +73,7 @@ public final class Session {
     }
 
     /** So that umount(8) can be answered without a leader. May wait for the lock of the root. */
-    public void lookAtRoot() {
+    public void statRoot() {
         try {
             lastOfRoot = vfs.getattr(Vfs.ROOT_INO);
         } catch (FsException e) {

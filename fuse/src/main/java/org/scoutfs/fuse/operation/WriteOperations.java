@@ -27,12 +27,12 @@ final class WriteOperations {
     private static final System.Logger LOG = System.getLogger(WriteOperations.class.getName());
 
     private final Session session;
-    private final PastPages pastPages;
+    private final DirectIoCoherence directIo;
 
-    WriteOperations(Session session, PastPages pastPages) {
+    WriteOperations(Session session, DirectIoCoherence directIo) {
         this.session = session;
 
-        this.pastPages = pastPages;
+        this.directIo = directIo;
     }
 
     int write(Exchange x) throws FsException {
@@ -52,8 +52,8 @@ final class WriteOperations {
         boolean withDirectFlag = (fileFlags & Modes.O_DIRECT) != 0;
         int taken;
         if (direct || withDirectFlag) {
-            session.files.late.await(handle.ino());
-            taken = pastPages.write(handle, file, append, offset, data, kill, withDirectFlag);
+            session.files.deferred.await(handle.ino());
+            taken = directIo.write(handle, file, append, offset, data, kill, withDirectFlag);
         } else {
             taken = writeThroughPages(x, handle, file, offset, data, kill);
         }
@@ -78,7 +78,7 @@ final class WriteOperations {
         boolean append = (file.flags() & Modes.O_APPEND) != 0;
         if (handle.writable == null && session.files instanceof ExclusiveFiles exclusive) {
             x.inFlight().bytes(InFlight.Kind.BUFFERED_WRITE, offset, end);
-            long size = exclusive.beginPageWrite(session.cache.mapped, ino, offset, end);
+            long size = exclusive.beginPageWrite(session.cache.mapped(), ino, offset, end);
             return writeKept(file, offset, data, kill, append && offset != size);
         }
         WritableFile writable = writable(handle);
@@ -87,7 +87,7 @@ final class WriteOperations {
             writable.kept(offset, end);
             session.mark(ino, KernelGroup.PAGES);
             x.inFlight().bytes(InFlight.Kind.BUFFERED_WRITE, offset, end);
-            session.cache.mapped.overtakeFills(ino, offset, end);
+            session.cache.mapped().overtakeFills(ino, offset, end);
             return writeKept(file, offset, data, kill, append);
         } finally {
             writable.end(change);
@@ -97,14 +97,14 @@ final class WriteOperations {
     /** @param misplaced the kernel may have put the page where it wrongly believed the end to be */
     private int writeKept(OpenFile file, long offset, MemorySegment data, boolean kill, boolean misplaced)
             throws FsException {
-        session.files.late.await(file.ino());
+        session.files.deferred.await(file.ino());
         int taken = session.terms.minor() < Wire.MINOR_FSYNC_AFTER_WRITE
                 ? session.vfs.write(file, offset, data, kill)
                 : session.vfs.writeBeforeSync(file, offset, data, kill);
         // Again: a revocation during which this write waited has taken the mark.
         session.mark(file.ino(), KernelGroup.PAGES);
         if (misplaced) {
-            session.cache.mapped.dropSoon(file.ino(), 0, 0);
+            session.cache.mapped().dropSoon(file.ino(), 0, 0);
         }
         return taken;
     }
@@ -115,7 +115,7 @@ final class WriteOperations {
         long offset = r.int64(FallocateIn.OFFSET);
         long length = r.int64(FallocateIn.LENGTH);
 
-        pastPages.fallocate(handle, r.int32(FallocateIn.MODE), offset, length, losesSetIds(x));
+        directIo.fallocate(handle, r.int32(FallocateIn.MODE), offset, length, losesSetIds(x));
         handle.wrote(offset + length);
         return 0;
     }
@@ -132,10 +132,12 @@ final class WriteOperations {
      */
     static void waits(Session session, Exchange x) {
         if (x.inFlight().is(InFlight.Kind.BUFFERED_WRITE) && !session.files.opensUnasked()) {
-            session.cache.mapped.dropSoon(
-                    x.ino(),
-                    x.inFlight().start(),
-                    x.inFlight().endOffset() - x.inFlight().start());
+            session.cache
+                    .mapped()
+                    .dropSoon(
+                            x.ino(),
+                            x.inFlight().start(),
+                            x.inFlight().endOffset() - x.inFlight().start());
         }
     }
 
@@ -163,12 +165,13 @@ final class WriteOperations {
 
     private void storeOrTakeOver(Exchange x, Handle handle, long offset, MemorySegment bytes, boolean keepTimes)
             throws FsException {
-        boolean after =
-                !session.files.late.isEmpty() && session.files.late.hasRoom() && session.files.late.has(handle.ino());
+        boolean after = !session.files.deferred.isEmpty()
+                && session.files.deferred.hasRoom()
+                && session.files.deferred.has(handle.ino());
         if (after || !writeMappedPart(x, handle, offset, bytes, keepTimes)) {
             boolean own = x.isBorrowed(handle.file);
             OpenFile file = own ? session.vfs.open(x.caller(), handle.ino(), Modes.O_RDWR) : handle.file;
-            session.files.late.take(file, own, offset, bytes);
+            session.files.deferred.take(file, own, offset, bytes);
         }
     }
 
@@ -182,7 +185,7 @@ final class WriteOperations {
         x.stores();
         for (int attempt = 1; ; attempt++) {
             try {
-                session.files.late.await(handle.ino());
+                session.files.deferred.await(handle.ino());
                 int taken = session.vfs.writeMapped(handle.file, offset, data, keepTimes);
                 if (taken == data.byteSize()) {
                     return true;

@@ -57,7 +57,7 @@ public record RequestKind(int opcode, String name, Mutex mutex, Effect effect, A
         /** It gives lookups back, and has no reply. */
         FORGETS,
         /** The reply has the size of a file. */
-        TELLS_SIZE,
+        REPORTS_SIZE,
         /** The reply is a part of a listing. */
         LISTS
     }

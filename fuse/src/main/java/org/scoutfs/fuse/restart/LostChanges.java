@@ -5,8 +5,8 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.fuse.file.DeferredWriteback;
 import org.scoutfs.fuse.file.Handle;
-import org.scoutfs.fuse.file.LateStores;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.NodeId;
@@ -32,7 +32,7 @@ import org.scoutfs.vfs.Vfs;
  *       sync reports it, whichever daemon executes that.
  * </ul>
  */
-final class LostChanges implements LateStores.Observer {
+final class LostChanges implements DeferredWriteback.Observer {
     private static final int EIO = -Errno.EIO.number();
 
     /** No inode has this number. Its loss is the one that syncfs(2) reports. */
@@ -41,21 +41,21 @@ final class LostChanges implements LateStores.Observer {
     private final Ledger ledger;
     private final Vfs vfs;
     private final OpenFiles files;
-    private final HandleNotes handles;
-    private final ChangeNotes notes;
+    private final HandleRecords handles;
+    private final ChangeRecords records;
     private final Counter reported;
 
-    /** {@link ChangeNotes#stamp} before the sync that a reader executes. */
+    /** {@link ChangeRecords#stamp} before the sync that a reader executes. */
     private final ThreadLocal<long[]> syncing = ThreadLocal.withInitial(() -> new long[1]);
 
-    LostChanges(Ledger ledger, Vfs vfs, OpenFiles files, HandleNotes handles, Counters counters) {
+    LostChanges(Ledger ledger, Vfs vfs, OpenFiles files, HandleRecords handles, Counters counters) {
         this.ledger = ledger;
         this.vfs = vfs;
         this.files = files;
         this.handles = handles;
-        this.notes = new ChangeNotes(ledger);
+        this.records = new ChangeRecords(ledger);
         this.reported = counters.get("fuse_losses_told");
-        files.late.setObserver(this);
+        files.deferred.setObserver(this);
         vfs.setLossObserver(this::lost);
     }
 
@@ -69,11 +69,11 @@ final class LostChanges implements LateStores.Observer {
      * @return how many inodes have lost changes
      */
     long assess(long firstSeq) {
-        notes.inherit(firstSeq, inos -> {
+        records.inherit(firstSeq, inos -> {
             if (!inos.isEmpty()) {
                 ledger.set(Ledger.Word.LOST_INODES, inos.size());
                 handles.lose(inos);
-                notes.lost(WHOLE_VOLUME);
+                records.lost(WHOLE_VOLUME);
             }
         });
         return ledger.get(Ledger.Word.LOST_INODES);
@@ -89,27 +89,27 @@ final class LostChanges implements LateStores.Observer {
 
     /** All changes are committed, and none is in flight. */
     void committed() {
-        notes.committed();
+        records.committed();
     }
 
     // Deferred writes and failed devices.
 
     @Override
     public void deferred(long ino) {
-        notes.deferred(ino);
+        records.deferred(ino);
     }
 
     @Override
     public void written(long ino) {
         // First: at no moment is the inode without a note.
-        notes.wrote(ino, vfs.openTransaction());
-        notes.undeferred(ino);
+        records.wrote(ino, vfs.openTransaction());
+        records.undeferred(ino);
     }
 
     @Override
     public void lost(long ino) {
-        notes.lost(ino);
-        notes.lost(WHOLE_VOLUME);
+        records.lost(ino);
+        records.lost(WHOLE_VOLUME);
         handles.lose(Set.of(ino));
     }
 
@@ -118,7 +118,7 @@ final class LostChanges implements LateStores.Observer {
     /** The request is about to be executed. */
     void before(Exchange x) throws MalformedRequestException {
         if (isSync(x)) {
-            syncing.get()[0] = notes.stamp(x.ino());
+            syncing.get()[0] = records.stamp(x.ino());
         }
     }
 
@@ -138,12 +138,12 @@ final class LostChanges implements LateStores.Observer {
     private void noteChanges(Exchange x) throws MalformedRequestException {
         RequestKind kind = x.inFlight().type();
         switch (kind.opcode()) {
-            case Opcode.FSYNC, Opcode.FSYNCDIR -> notes.synced(x.ino(), syncing.get()[0]);
+            case Opcode.FSYNC, Opcode.FSYNCDIR -> records.synced(x.ino(), syncing.get()[0]);
             case Opcode.WRITE -> {
                 if (isSync(x)) {
-                    notes.synced(x.ino(), syncing.get()[0]);
+                    records.synced(x.ino(), syncing.get()[0]);
                 } else {
-                    notes.wrote(x.ino(), vfs.openTransaction());
+                    records.wrote(x.ino(), vfs.openTransaction());
                 }
             }
             case Opcode.OPEN -> {
@@ -174,7 +174,7 @@ final class LostChanges implements LateStores.Observer {
     /** @param ino 0 for none */
     private void changed(long ino) {
         if (ino != 0) {
-            notes.changed(ino, vfs.openTransaction());
+            records.changed(ino, vfs.openTransaction());
         }
     }
 
@@ -182,12 +182,12 @@ final class LostChanges implements LateStores.Observer {
     private boolean takeLoss(Exchange x) throws MalformedRequestException {
         int opcode = x.request().opcode();
         if (opcode == Opcode.SYNCFS) {
-            return notes.takeLoss(WHOLE_VOLUME);
+            return records.takeLoss(WHOLE_VOLUME);
         }
         if (!isSync(x)) {
             return false;
         }
-        boolean first = notes.takeLoss(x.ino());
+        boolean first = records.takeLoss(x.ino());
         return handles.takeLoss(x.request().int64(opcode == Opcode.WRITE ? WriteIn.FH : FsyncIn.FH)) || first;
     }
 

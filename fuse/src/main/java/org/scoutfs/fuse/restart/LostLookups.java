@@ -19,15 +19,15 @@ import org.scoutfs.host.HostClock;
 final class LostLookups {
     private static final long PAUSE_NANOS = 1_000_000_000;
 
-    private final LookupNotes notes;
+    private final LookupRecords records;
     private final Notifier notifier;
     private final HostClock clock;
-    private final Consumer<LookupNotes.Count> giveBack;
+    private final Consumer<LookupRecords.Count> giveBack;
     private final Set<Long> doubtful = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean due = new AtomicBoolean();
 
-    LostLookups(LookupNotes notes, Notifier notifier, HostClock clock, Consumer<LookupNotes.Count> giveBack) {
-        this.notes = notes;
+    LostLookups(LookupRecords records, Notifier notifier, HostClock clock, Consumer<LookupRecords.Count> giveBack) {
+        this.records = records;
         this.notifier = notifier;
         this.clock = clock;
         this.giveBack = giveBack;
@@ -45,9 +45,9 @@ final class LostLookups {
         due.set(false);
         for (long node : new TreeSet<>(doubtful)) {
             doubtful.remove(node);
-            long lost = notifier.isClosed() || sender.invalidateNode(node) ? -1 : notes.miss(node);
+            long lost = notifier.isClosed() || sender.invalidateNode(node) ? -1 : records.miss(node);
             if (lost > 0) {
-                giveBack.accept(new LookupNotes.Count(node, lost));
+                giveBack.accept(new LookupRecords.Count(node, lost));
             } else if (lost == 0) {
                 doubt(node);
             }

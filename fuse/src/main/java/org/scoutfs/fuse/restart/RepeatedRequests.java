@@ -14,7 +14,7 @@ import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * Requests that a daemon had in hand when it crashed. Each may have been executed and committed without a reply. Most
+ * Requests that a daemon had in flight when it crashed. Each may have been executed and committed without a reply. Most
  * can be executed twice; the others fail with EIO rather than with a wrong answer.
  */
 final class RepeatedRequests {
@@ -55,11 +55,14 @@ final class RepeatedRequests {
                 && vfs.getattr(x.ino()).size() > r.int64(WriteIn.OFFSET);
     }
 
-    /** As {@link RequestWatch#after}: a change of names that stands in its own way has probably been made. */
+    /**
+     * As {@link RequestWatch#after}: a replayed change that fails with EEXIST, ENOENT or ENODATA has probably succeeded
+     * the first time, and gets EIO.
+     */
     static int after(Exchange x, int result) {
-        boolean inOwnWay = result == -Errno.EEXIST.number()
+        boolean maybeDone = result == -Errno.EEXIST.number()
                 || result == -Errno.ENOENT.number()
                 || result == -Errno.ENODATA.number();
-        return inOwnWay && x.inFlight().type().mutex() == RequestKind.Mutex.EXCLUSIVE ? EIO : result;
+        return maybeDone && x.inFlight().type().mutex() == RequestKind.Mutex.EXCLUSIVE ? EIO : result;
     }
 }

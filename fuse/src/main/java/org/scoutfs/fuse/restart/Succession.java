@@ -18,7 +18,8 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.file.OpenFiles;
-import org.scoutfs.fuse.notify.NotificationNotes;
+import org.scoutfs.fuse.notify.NotificationRecords;
+import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.operation.RequestWatch;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Opcode;
@@ -60,11 +61,12 @@ public final class Succession implements RequestWatch {
     private final Vfs vfs;
     private final OpenFiles files;
     private final KernelCache cache;
+    private final Notifier notifier;
     private final RequestSlots slots;
     private final Host host;
-    private final Notes notes;
+    private final RecoveryRecords records;
     private final LostChanges losses;
-    private final NotificationNotes notifications;
+    private final NotificationRecords notifications;
     private final Gate gate;
     private final HeldRevocations revocations;
     private final LostLookups lostLookups;
@@ -85,6 +87,7 @@ public final class Succession implements RequestWatch {
             Vfs vfs,
             OpenFiles files,
             KernelCache cache,
+            Notifier notifier,
             ReaderList readers,
             RequestSlots slots,
             Host host,
@@ -93,15 +96,16 @@ public final class Succession implements RequestWatch {
         this.vfs = vfs;
         this.files = files;
         this.cache = cache;
+        this.notifier = notifier;
         this.slots = slots;
         this.host = host;
-        this.notes = new Notes(ledger, files);
-        this.losses = new LostChanges(ledger, vfs, files, notes.handles, counters);
-        this.notifications = new NotificationNotes(ledger);
-        cache.notifier.keepNotes(notifications);
+        this.records = new RecoveryRecords(ledger, files);
+        this.losses = new LostChanges(ledger, vfs, files, records.handles, counters);
+        this.notifications = new NotificationRecords(ledger);
+        notifier.recordIn(notifications);
         this.gate = new Gate(readers, ledger.isInherited() ? Gate.Level.EVERYTHING : Gate.Level.NOTHING);
         this.revocations = new HeldRevocations(cache, ledger.isInherited());
-        this.lostLookups = new LostLookups(notes.lookups, cache.notifier, host.clock(), this::giveBack);
+        this.lostLookups = new LostLookups(records.lookups, notifier, host.clock(), this::giveBack);
         this.repeated = new RepeatedRequests(vfs);
         this.crashed = ledger.isInherited() && ledger.stage() != Ledger.Stage.HANDED_OVER;
     }
@@ -136,7 +140,7 @@ public final class Succession implements RequestWatch {
             ledger.enter(Ledger.Stage.HANDED_OVER);
             hold(Gate.Level.EVERYTHING, deadline);
             // A thread that waits in the kernel would keep the process from ending.
-            await(cache.notifier::isIdle, deadline, () -> "the kernel to drop what it has cached");
+            await(notifier::isIdle, deadline, () -> "the kernel to drop what it has cached");
             done = true;
         } finally {
             if (!done) {
@@ -169,7 +173,7 @@ public final class Succession implements RequestWatch {
         CompletableFuture<@Nullable FsException> outcome = new CompletableFuture<>();
         host.threads().virtual("fuse-hand-over", () -> {
             try {
-                files.late.awaitWritten(0, -1);
+                files.deferred.awaitWritten(0, -1);
                 vfs.fsync(Vfs.ROOT_INO);
                 outcome.complete(null);
             } catch (FsException e) {
@@ -201,23 +205,20 @@ public final class Succession implements RequestWatch {
      * @param nameNanos how long the kernel keeps a name
      */
     public void inherit(long sinceNanos, long nameNanos) {
-        List<LookupNotes.Count> counts = new ArrayList<>();
-        notes.lookups.inherit(counts::add);
+        List<LookupRecords.Count> counts = new ArrayList<>();
+        records.lookups.inherit(counts::add);
         Set<Long> split = counts.stream()
                 .filter(count -> !NodeId.isFirst(count.node()))
                 .map(count -> NodeId.ino(count.node()))
                 .collect(Collectors.toSet());
-        cache.groups.inherit(Vfs.ROOT_INO, 0, sinceNanos);
-        for (LookupNotes.Count count : counts) {
+        cache.inherit(NodeId.of(Vfs.ROOT_INO), 0, false, sinceNanos);
+        for (LookupRecords.Count count : counts) {
             long ino = NodeId.ino(count.node());
             vfs.inheritLookups(ino, count.lookups());
-            cache.groups.inherit(ino, count.lookups(), sinceNanos);
-            if (split.contains(ino)) {
-                cache.directories.giveByNumber(count.node(), count.lookups());
-            }
+            cache.inherit(count.node(), count.lookups(), split.contains(ino), sinceNanos);
         }
-        inheritedNodes = counts.stream().mapToLong(LookupNotes.Count::node).toArray();
-        inheritedFiles = notes.handles.inherit(vfs);
+        inheritedNodes = counts.stream().mapToLong(LookupRecords.Count::node).toArray();
+        inheritedFiles = records.handles.inherit(vfs);
         namesEndNanos = sinceNanos + nameNanos;
     }
 
@@ -253,8 +254,7 @@ public final class Succession implements RequestWatch {
         losses.accept();
         // Before any reply: the kernel does not believe one that such a message overtakes.
         long[] nodes = inheritedNodes;
-        cache.notifier
-                .submit(1, (sender, _) -> {
+        notifier.submit(1, (sender, _) -> {
                     sender.invalidateAttributes(Vfs.ROOT_INO);
                     LongStream.of(nodes)
                             .filter(node -> !sender.invalidateNode(node))
@@ -267,7 +267,7 @@ public final class Succession implements RequestWatch {
             Uninterruptibly.await(() -> host.clock().sleep(namesNanos));
         }
         goOn();
-        cache.grown.revoked(inheritedFiles);
+        cache.grown().revoked(inheritedFiles);
         if (crashed) {
             dropPages(nodes);
         }
@@ -307,7 +307,7 @@ public final class Succession implements RequestWatch {
         }
         int instead = crashed && x.isInherited() ? repeated.before(x) : EXECUTE;
         if (instead == EXECUTE) {
-            notes.before(x);
+            records.before(x);
             losses.before(x);
         }
         return instead;
@@ -325,7 +325,7 @@ public final class Succession implements RequestWatch {
         }
         try {
             if (result >= 0) {
-                notes.succeeded(x);
+                records.succeeded(x);
             }
             int answer = losses.after(x, result);
             return crashed && x.isInherited() ? RepeatedRequests.after(x, answer) : answer;
@@ -339,15 +339,15 @@ public final class Succession implements RequestWatch {
         if (NodeId.ino(node) == Vfs.ROOT_INO) {
             return;
         }
-        switch (notes.lookups.forget(node, lookups)) {
-            case NOTHING -> notes.handles.forgotten(node);
+        switch (records.lookups.forget(node, lookups)) {
+            case NOTHING -> records.handles.forgotten(node);
             case DOUBTFUL -> lostLookups.doubt(node);
             case SOME -> {}
         }
     }
 
-    private void giveBack(LookupNotes.Count lost) {
-        notes.handles.forgotten(lost.node());
-        cache.grants.forget(lost.node(), lost.lookups());
+    private void giveBack(LookupRecords.Count lost) {
+        records.handles.forgotten(lost.node());
+        cache.grants().forget(lost.node(), lost.lookups());
     }
 }

@@ -5,8 +5,9 @@
  *
  * <ul>
  *   <li>{@link org.scoutfs.fuse.restart.Succession}: the steps of both daemons. Begin here.
- *   <li>{@code Notes}: what the kernel has, in {@code LookupNotes} and {@code HandleNotes}.
- *   <li>{@code LostChanges}: whether a crash has lost a change, by {@code ChangeNotes}; and which sync reports a loss.
+ *   <li>{@code RecoveryRecords}: what the kernel has, in {@code LookupRecords} and {@code HandleRecords}.
+ *   <li>{@code LostChanges}: whether a crash has lost a change, by {@code ChangeRecords}; and which sync reports a
+ *       loss.
  *   <li>{@code Gate}, {@code HeldRevocations}: hold requests and revocations back meanwhile.
  *   <li>{@code LostLookups}, {@code RepeatedRequests}: what a daemon was just doing when it died.
  * </ul>

@@ -114,7 +114,7 @@ public final class ClosedFiles {
         if (mine == null) {
             return;
         }
-        threads.virtual("fuse-close", () -> tell(mine, writtenEnd));
+        threads.virtual("fuse-close", () -> announce(mine, writtenEnd));
         CallerThread.beforeBlocking();
         lock.lock();
         try (CallerThread.Wait _ = CallerThread.waitFor(WaitCause.LEADER, "others hear of a closed file")) {
@@ -138,7 +138,7 @@ public final class ClosedFiles {
         }
     }
 
-    private void tell(Closing mine, long writtenEnd) {
+    private void announce(Closing mine, long writtenEnd) {
         try {
             if (writtenEnd >= vfs.getattr(mine.ino).size() && vfs.isUsedElsewhere(mine.ino)) {
                 waits.increment();

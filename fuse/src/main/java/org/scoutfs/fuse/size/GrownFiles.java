@@ -103,7 +103,7 @@ public final class GrownFiles implements AutoCloseable {
         }
     }
 
-    /** To compare with later, see {@link #tell}. */
+    /** To compare with later, see {@link #send}. */
     public int truncations(long ino) {
         return truncations.get(slot(ino));
     }
@@ -170,10 +170,10 @@ public final class GrownFiles implements AutoCloseable {
     }
 
     /**
-     * The size of a file was found out, and its cluster lock is held: a revocation of it waits until {@link #tell} is
+     * The size of a file was found out, and its cluster lock is held: a revocation of it waits until {@link #send} is
      * over.
      *
-     * @return whether the kernel is to hear it; then {@link #tell} must follow, and nothing that waits may come in
+     * @return whether the kernel is to hear it; then {@link #send} must follow, and nothing that waits may come in
      *     between
      */
     public boolean hold(long ino) {
@@ -199,7 +199,7 @@ public final class GrownFiles implements AutoCloseable {
      *
      * @param truncationsBefore {@link #truncations} before that
      */
-    public void tell(long ino, long sizeBytes, int truncationsBefore) {
+    public void send(long ino, long sizeBytes, int truncationsBefore) {
         boolean sent = false;
         try {
             sent = truncations(ino) == truncationsBefore && (sizeBytes == 0 || sender.send(ino, sizeBytes));
@@ -224,20 +224,20 @@ public final class GrownFiles implements AutoCloseable {
      * The lock of these files (unsigned, both included) is about to go, and still held: what has not been looked up is
      * looked up now. A close on another mount waits for that. Returns when no size is on its way.
      */
-    public void tellAll(long firstIno, long lastIno) {
+    public void sendAll(long firstIno, long lastIno) {
         if (any) {
             // A new leader demands a lock again that has gone already, and grants it only after the answer.
             if (vfs.knowsSize(firstIno)) {
-                staleAndOpen(firstIno, lastIno).forEach(this::look);
+                staleAndOpen(firstIno, lastIno).forEach(this::refresh);
             }
             await(firstIno, lastIno);
         }
     }
 
     /** Returns when the kernel knows how long all open files have become, or the caller is being killed. */
-    public void tellAll() {
+    public void sendAll() {
         if (any) {
-            staleAndOpen(0, -1).forEach(this::tryLook);
+            staleAndOpen(0, -1).forEach(this::tryRefresh);
             await(0, -1);
         }
     }
@@ -262,20 +262,20 @@ public final class GrownFiles implements AutoCloseable {
         return Long.compareUnsigned(firstIno, ino) <= 0 && Long.compareUnsigned(ino, lastIno) <= 0;
     }
 
-    private void look(long ino) {
-        if (!tryLook(ino)) {
+    private void refresh(long ino) {
+        if (!tryRefresh(ino)) {
             // Deleted, or the mount ends: there is nothing to tell.
             forget(List.of(ino));
         }
     }
 
-    private boolean tryLook(long ino) {
+    private boolean tryRefresh(long ino) {
         int truncationsBefore = truncations(ino);
         HeldSize size = new HeldSize(ino);
         try {
             vfs.readSize(ino, size);
             if (size.held) {
-                tell(ino, size.bytes, truncationsBefore);
+                send(ino, size.bytes, truncationsBefore);
             }
             return true;
         } catch (FsException e) {
@@ -367,7 +367,7 @@ public final class GrownFiles implements AutoCloseable {
                 List<Long> open = handles.open(due);
                 due.removeAll(open);
                 forget(due);
-                open.forEach(GrownFiles.this::look);
+                open.forEach(GrownFiles.this::refresh);
             }
         }
 

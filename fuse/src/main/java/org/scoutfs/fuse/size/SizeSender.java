@@ -11,11 +11,11 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Tells the kernel that a file has at least some size. The message takes the lock of the last page, after the kernel
- * has noted the size. A READ in hand may hold that lock, often the very one that waits for the message. So it counts as
- * sent when its thread sleeps in the kernel. Safe for all threads.
+ * has noted the size. A READ in flight may hold that lock, often the very one that waits for the message. So it counts
+ * as sent when its thread sleeps in the kernel. Safe for all threads.
  */
 public final class SizeSender {
-    private static final long FIRST_LOOK_NANOS = 200_000;
+    private static final long FIRST_POLL_NANOS = 200_000;
 
     /** If {@code /proc} does not show the thread: the kernel knows the size by then, also on a busy machine. */
     private static final long SENT_NANOS = 100_000_000;
@@ -30,19 +30,19 @@ public final class SizeSender {
     private final ProcessFiles processes;
     private final CallerState threads;
     private final HostClock clock;
-    private final Counter told;
+    private final Counter sent;
 
     public SizeSender(Notifier notifier, ProcessFiles processes, HostClock clock, Counters counters) {
         this.notifier = notifier;
         this.processes = processes;
         this.threads = new CallerState(processes);
         this.clock = clock;
-        this.told = counters.get("fuse_notify_sizes");
+        this.sent = counters.get("fuse_notify_sizes");
     }
 
     /** @return false: it was not sent and will not be */
     public boolean send(long ino, long sizeBytes) {
-        told.increment();
+        sent.increment();
         AtomicInteger sending = new AtomicInteger(NOT_BEGUN);
         NotificationBatch batch = notifier.submit(1, (sender, i) -> {
             if (sending.compareAndSet(NOT_BEGUN, processes.ownThread())) {
@@ -51,7 +51,7 @@ public final class SizeSender {
         });
         long start = clock.nanoTime();
         long waited = 0;
-        while (!batch.await(clock, FIRST_LOOK_NANOS + waited / 8) && !notifier.isClosed()) {
+        while (!batch.await(clock, FIRST_POLL_NANOS + waited / 8) && !notifier.isClosed()) {
             waited = clock.nanoTime() - start;
             int tid = sending.get();
             if (waited > (tid == 0 ? SENT_NANOS : BEGUN_NANOS) || (tid > 0 && threads.state(tid) == 'D')) {

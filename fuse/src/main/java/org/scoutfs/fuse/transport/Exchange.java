@@ -11,8 +11,8 @@ import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
 
 /**
- * A place for a request and its reply, with what has to be known about the request in hand. Used by the reader that has
- * it in hand only, but for {@link #inFlight()} and {@link #window()}.
+ * A place for a request and its reply, with what has to be known about the current request. Used by the reader that has
+ * it in flight only, but for {@link #inFlight()} and {@link #window()}.
  */
 public final class Exchange {
     /** Returned by an operation in place of a body length: nothing is answered. */
@@ -53,19 +53,19 @@ public final class Exchange {
     /** How long the current request has waited, and for what; null before its first wait. Only its reader uses this. */
     private @Nullable WaitTimes waited;
 
-    /** How long the request in hand was put aside. */
+    /** How long the current request was put aside. */
     private long asideNanos;
 
-    /** Given with the reply in hand, taken back if the reply does not reach the kernel. */
+    /** Given with the current reply, taken back if the reply does not reach the kernel. */
     private long givenNode;
 
     private long givenHandle;
     private int givenListing;
 
-    /** Open for the request in hand only. */
+    /** Open for the current request only. */
     private @Nullable OpenFile borrowed;
 
-    /** Where the request in hand was put aside before; until {@link #begin}. */
+    /** Where the current request was put aside before; until {@link #begin}. */
     private @Nullable Parked resumed;
 
     /** Where it is being put aside. */
@@ -114,7 +114,7 @@ public final class Exchange {
         resumed = parked;
     }
 
-    /** Where the request in hand was put aside before, once. */
+    /** Where the current request was put aside before, once. */
     @Nullable
     public Parked takeResumed() {
         Parked taken = resumed;
@@ -148,7 +148,7 @@ public final class Exchange {
         inFlight.begin(request.unique(), type, request.pid(), ino());
     }
 
-    /** Whether the request in hand is one of those that are timed. To be asked once for each. */
+    /** Whether the current request is one of those that are timed. To be asked once for each. */
     public boolean isTimed() {
         untimed++;
         if (untimed < TIMED_EACH) {
@@ -162,18 +162,18 @@ public final class Exchange {
         waited = times;
     }
 
-    /** The request in hand was put aside for so long, waiting for the archive. */
+    /** The current request was put aside for so long, waiting for the archive. */
     public void wasAside(long nanos) {
         asideNanos = nanos;
     }
 
-    /** Whether the request in hand had to wait for anything. */
+    /** Whether the current request had to wait for anything. */
     public boolean hasWaited() {
         return waited != null || asideNanos != 0;
     }
 
     /**
-     * What the request in hand has waited for on its reader; null: it has not. Good until the reader's next request.
+     * What the current request has waited for on its reader; null: it has not. Good until the reader's next request.
      */
     public @Nullable WaitTimes waited() {
         return waited;
@@ -216,7 +216,7 @@ public final class Exchange {
         killed = unique;
     }
 
-    /** Whether the caller of the request in hand is being killed, as far as it is known. */
+    /** Whether the caller of the current request is being killed, as far as it is known. */
     public boolean isKilled() {
         return killed == request.unique();
     }
@@ -248,7 +248,7 @@ public final class Exchange {
         return nothingToLose == request.unique();
     }
 
-    /** Whether the request in hand is let in to be executed; said before it looks whether it may. */
+    /** Whether the current request is let in to be executed; said before it looks whether it may. */
     public void setAdmitted(boolean now) {
         admitted = now ? request.unique() : 0;
     }
@@ -291,7 +291,7 @@ public final class Exchange {
         inFlight.end();
     }
 
-    /** A file that is open until the request in hand is executed. */
+    /** A file that is open until the current request is executed. */
     public void borrows(OpenFile file) {
         borrowed = file;
     }

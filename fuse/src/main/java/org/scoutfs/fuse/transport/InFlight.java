@@ -135,7 +135,7 @@ public final class InFlight {
         return answered && port.delivered();
     }
 
-    /** Of the request in hand, or the last one; for its own reader. */
+    /** Of the current request, or the last one; for its own reader. */
     public RequestKind type() {
         return type;
     }
@@ -153,13 +153,13 @@ public final class InFlight {
         return end;
     }
 
-    /** The unique number of the request in hand, 0 if none. */
+    /** The unique number of the current request, 0 if none. */
     public long unique() {
         long now = (long) UNIQUE.getAcquire(this);
         return isOver() ? 0 : now;
     }
 
-    /** A copy; its unique number is 0 if nothing is in hand, or it changed hands while it was copied. */
+    /** A copy; its unique number is 0 if nothing is in flight, or it changed hands while it was copied. */
     public View view() {
         long before = (long) UNIQUE.getAcquire(this);
         Kind kindNow = kind;

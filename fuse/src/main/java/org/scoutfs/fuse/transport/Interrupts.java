@@ -9,7 +9,7 @@ import org.scoutfs.host.HostThreads;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * Signals for callers whose request is in hand. A caller sleeps until it is answered, also one that is being killed.
+ * Signals for callers whose request is in flight. A caller sleeps until it is answered, also one that is being killed.
  *
  * <p>A wait for offline data ends with any signal, as a wait for a tape would. Everything else is answered early only
  * if the caller will not see the answer, because it is being killed: no other file system interrupts a mkdir.
@@ -19,9 +19,9 @@ import org.scoutfs.vfs.Vfs;
  */
 public final class Interrupts {
     /** How often a request is looked for that comes another way than its interrupt. */
-    private static final int LOOKS = 20;
+    private static final int ATTEMPTS = 20;
 
-    private static final long LOOK_PAUSE_NANOS = 1_000_000;
+    private static final long RETRY_PAUSE_NANOS = 1_000_000;
     private static final long WATCH_NANOS = 250_000_000;
 
     /** How long fsync(2) of a mapping may wait for what cannot be given up. */
@@ -41,7 +41,7 @@ public final class Interrupts {
     private final BooleanSupplier roomForLate;
     private final HostClock clock;
     private final HostThreads threads;
-    private final int looks;
+    private final int attempts;
     private final AtomicBoolean watching = new AtomicBoolean();
 
     /**
@@ -62,39 +62,39 @@ public final class Interrupts {
         this.roomForLate = roomForLate;
         this.clock = clock;
         this.threads = threads;
-        this.looks = rings ? LOOKS : 1;
+        this.attempts = rings ? ATTEMPTS : 1;
     }
 
     /**
      * An interrupt may come before a reader has the request. Over the device the kernel sends it again when told so; of
      * what comes over io_uring it does not find the request then, so it is looked for a few times here.
      *
-     * @return false if nobody has that request in hand
+     * @return false if nobody has that request in flight
      */
     public boolean interrupt(long unique) {
-        for (int look = 1; ; look++) {
+        for (int attempt = 1; ; attempt++) {
             if (parked.cancel(unique)) {
                 return true;
             }
             boolean found = false;
-            boolean inHand = false;
+            boolean inFlight = false;
             // All of them: one that has answered may show for a moment what another one has in the same place.
             for (Reader reader : readers.all()) {
                 InFlight.View view = reader.exchange().inFlight().view();
                 if (view.unique() == unique) {
                     found = true;
                     killIfDying(reader, view);
-                    inHand |= reader.cancel(unique);
+                    inFlight |= reader.cancel(unique);
                 }
             }
             if (found) {
                 // It may have been put aside this moment.
-                return parked.cancel(unique) || inHand;
+                return parked.cancel(unique) || inFlight;
             }
-            if (look == looks) {
+            if (attempt == attempts) {
                 return false;
             }
-            pause(LOOK_PAUSE_NANOS);
+            pause(RETRY_PAUSE_NANOS);
         }
     }
 
@@ -111,12 +111,12 @@ public final class Interrupts {
             pause(Math.min(WATCH_NANOS + WATCH_NANOS / CALLERS * waiting, LONGEST_WATCH_NANOS));
             // Before the look: whoever begins to wait after it is seen by the next one or starts it.
             watching.set(false);
-            waiting = look();
+            waiting = poll();
         } while (waiting > 0 && watching.compareAndSet(false, true));
     }
 
     /** @return how many wait */
-    private int look() {
+    private int poll() {
         long now = clock.nanoTime();
         int waiting = 0;
         for (Reader reader : readers.all()) {

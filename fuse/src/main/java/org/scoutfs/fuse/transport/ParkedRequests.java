@@ -43,7 +43,7 @@ public final class ParkedRequests {
     /**
      * Callers that were killed do not say so if the kernel asks in the background, and time passes; so a reader looks.
      */
-    private static final long LOOK_NANOS = 1_000_000_000;
+    private static final long POLL_NANOS = 1_000_000_000;
 
     /** How long an error that ended a wait is kept for the questions that the kernel repeats at once, and how many. */
     private static final long FAILURE_NANOS = 5_000_000_000L;
@@ -117,7 +117,7 @@ public final class ParkedRequests {
     }
 
     /**
-     * A place for the request that the calling reader has in hand. From here on it is seen by {@link #all}.
+     * A place for the request that the calling reader has in flight. From here on it is seen by {@link #all}.
      *
      * @param cancel ends its wait
      * @throws FsException EAGAIN: it cannot wait
@@ -212,7 +212,7 @@ public final class ParkedRequests {
         count = all.size();
     }
 
-    /** Nobody has the request in hand any more: it may be taken up as soon as its wait is over. */
+    /** Nobody has the current request any more: it may be taken up as soon as its wait is over. */
     public void putAside(Parked parked) {
         lock.lock();
         try {
@@ -246,7 +246,7 @@ public final class ParkedRequests {
     @Nullable
     Parked take() {
         while (true) {
-            List<Parked> toLookAt;
+            List<Parked> toPoll;
             lock.lock();
             try {
                 while (ready.isEmpty() && !closed && nanosToPoll() > 0) {
@@ -259,7 +259,7 @@ public final class ParkedRequests {
                     return ready.remove();
                 }
                 polledNanos = clock.nanoTime();
-                toLookAt = all.values().stream()
+                toPoll = all.values().stream()
                         .filter(waiting -> !waiting.over && (waiting.fill || waiting.waitsForLock() || isLate(waiting)))
                         .toList();
             } catch (InterruptedException e) {
@@ -268,7 +268,7 @@ public final class ParkedRequests {
             } finally {
                 lock.unlock();
             }
-            for (Parked waiting : toLookAt) {
+            for (Parked waiting : toPoll) {
                 int pid = waiting.view.pid();
                 // Over io_uring the kernel does not report a signal that came before the request was read.
                 boolean signalled =
@@ -283,7 +283,7 @@ public final class ParkedRequests {
     @GuardedBy("lock")
     private long nanosToPoll() {
         boolean polls = fills > 0 || lockWaits > 0 || (longestNanos > 0 && !all.isEmpty());
-        return polls ? polledNanos + LOOK_NANOS - clock.nanoTime() : Long.MAX_VALUE / 2;
+        return polls ? polledNanos + POLL_NANOS - clock.nanoTime() : Long.MAX_VALUE / 2;
     }
 
     private boolean isLate(Parked waiting) {

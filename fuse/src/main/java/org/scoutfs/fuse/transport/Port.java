@@ -4,7 +4,7 @@ import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 
 /**
- * Where one request and its reply lie, and the way of the reply. Used by the thread that has the request in hand, but
+ * Where one request and its reply lie, and the way of the reply. Used by the thread that has the current request, but
  * for {@link #delivered}.
  *
  * <p>Request and reply may share memory behind the fixed arguments: an operation takes names and data out of its
@@ -16,7 +16,7 @@ public interface Port {
     ReplyBuffer reply();
 
     /**
-     * Answers the request in hand with the first {@code bodyLength} bytes of the reply's body. They are with the kernel
+     * Answers the current request with the first {@code bodyLength} bytes of the reply's body. They are with the kernel
      * as soon as {@link #delivered}, at the latest when the reader asks its {@link Source} for more.
      *
      * <p>This ends the request ({@link Exchange#end}) before anybody can be given another one in its place. From then

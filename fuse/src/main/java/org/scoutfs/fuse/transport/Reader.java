@@ -22,7 +22,7 @@ public final class Reader implements CallerThread {
     private final RequestHandler handler;
     private final Source source;
 
-    /** The request in hand waits or has waited; written by this thread. */
+    /** The current request waits or has waited; written by this thread. */
     private volatile boolean waiting;
 
     private volatile long waitingSince;
@@ -50,7 +50,7 @@ public final class Reader implements CallerThread {
         this.killable = new Waits(() -> exchange().inFlight().unique());
     }
 
-    /** With the request in hand, or the last one. */
+    /** With the current request, or the last one. */
     public Exchange exchange() {
         return source.exchange();
     }
@@ -267,13 +267,13 @@ public final class Reader implements CallerThread {
         interruptible.giveUp(unique);
     }
 
-    /** The caller of this request was interrupted. @return false if the request is not in hand any more */
+    /** The caller of this request was interrupted. @return false if the request is not in flight any more */
     boolean cancel(long unique) {
         return interruptible.giveUp(unique);
     }
 
     /**
-     * The caller of this request is to ask again. @return false if it is not in hand any more, or has begun to change
+     * The caller of this request is to ask again. @return false if it is not in flight any more, or has begun to change
      * something
      */
     public boolean restart(long unique) {

@@ -16,10 +16,10 @@ public interface RequestHandler {
      */
     default void failed(Source source, Throwable failure) {}
 
-    /** The request in hand is about to wait. */
+    /** The current request is about to wait. */
     void waits(Exchange x);
 
-    /** A place for the request in hand to wait at; null: it has to be waited for on its reader. */
+    /** A place for the current request to wait at; null: it has to be waited for on its reader. */
     @Nullable
     Parked park(Exchange x, Runnable cancel) throws FsException;
 }

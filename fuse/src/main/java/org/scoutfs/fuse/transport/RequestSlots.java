@@ -21,8 +21,8 @@ import org.scoutfs.ledger.Records;
 
 /**
  * Memory in the ledger for requests that come over the device. The kernel copies a request there, so a successor finds
- * what its predecessor had in hand, on every kernel and at no cost (spec/fuse/restarts.md#requests-in-hand). Safe for
- * all threads.
+ * what its predecessor had in flight, on every kernel and at no cost (spec/fuse/restarts.md#requests-in-flight). Safe
+ * for all threads.
  *
  * <p>A slot is a record with the key 1, and the last request of its owner from {@link DeviceChannel#START} on.
  */
@@ -103,7 +103,7 @@ public final class RequestSlots {
         Records.store(slot, UNIQUE, from.get(ValueLayout.JAVA_LONG_UNALIGNED, InHeader.UNIQUE));
     }
 
-    /** The request in hand is put aside, and its reader's slot will get another one. */
+    /** The current request is put aside, and its reader's slot will get another one. */
     public void park(Exchange x) {
         if (x.port().queue() < 0) {
             MemorySegment slot = take();
@@ -112,7 +112,7 @@ public final class RequestSlots {
         }
     }
 
-    /** A reader has this request in hand, perhaps again. */
+    /** A reader has this request in flight, perhaps again. */
     public void unpark(Exchange x) {
         MemorySegment slot = parked.isEmpty() ? null : parked.remove(x.request().unique());
         if (slot != null) {

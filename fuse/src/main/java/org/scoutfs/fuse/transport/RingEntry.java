@@ -38,7 +38,7 @@ public final class RingEntry implements Port {
     private final Exchange exchange;
 
     /** Null if the mount ends with this process. */
-    final @Nullable EntryNotes notes;
+    final @Nullable RingEntryRecord progress;
 
     /** Of the last request that was answered. */
     private volatile long answeredId;
@@ -47,7 +47,7 @@ public final class RingEntry implements Port {
     private volatile int command;
 
     RingEntry(RingQueue queue, int index, MemorySegment memory, boolean noted) {
-        this.notes = noted ? new EntryNotes(memory) : null;
+        this.progress = noted ? new RingEntryRecord(memory) : null;
         this.queue = queue;
         this.index = index;
         this.memory = memory;
@@ -83,8 +83,8 @@ public final class RingEntry implements Port {
 
     /** Puts the request together that the kernel has put here. @return its length */
     int received() {
-        if (notes != null) {
-            notes.taken();
+        if (progress != null) {
+            progress.taken();
         }
         int length = memory.get(JAVA_INT, InHeader.LEN);
         int fixed = length - InHeader.SIZE - memory.get(JAVA_INT, PAYLOAD_BYTES);
@@ -116,8 +116,8 @@ public final class RingEntry implements Port {
         memory.set(JAVA_INT, OutHeader.ERROR, error);
         memory.set(JAVA_LONG, OutHeader.UNIQUE, request.unique());
         memory.set(JAVA_INT, PAYLOAD_BYTES, bodyLength);
-        if (notes != null) {
-            notes.answered(commitId());
+        if (progress != null) {
+            progress.answered(commitId());
         }
         queue.commit(this, commitId(), !exchange.inFlight().type().has(RequestKind.Trait.UNAWAITED));
         return 0;
@@ -146,8 +146,8 @@ public final class RingEntry implements Port {
     /** Notes it if the kernel has the last reply. The monitor of the ring is held. @return whether it has */
     boolean noteDelivery() {
         boolean delivered = delivered();
-        if (delivered && notes != null) {
-            notes.delivered(answeredId);
+        if (delivered && progress != null) {
+            progress.delivered(answeredId);
         }
         return delivered;
     }

@@ -126,7 +126,7 @@ public final class RingQueue implements AutoCloseable {
      */
     private int inherit(IoUring made, List<RingEntry> unused) {
         for (RingEntry entry : entries) {
-            switch (entry.notes == null ? EntryNotes.Left.NOTHING : entry.notes.inherit()) {
+            switch (entry.progress == null ? RingEntryRecord.Left.NOTHING : entry.progress.inherit()) {
                 case NOTHING -> unused.add(entry);
                 case REQUEST -> {
                     entry.exchange().inherits(entry.commitId());

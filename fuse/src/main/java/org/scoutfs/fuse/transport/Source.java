@@ -11,7 +11,7 @@ public interface Source extends AutoCloseable {
     /** With the request that was received last. */
     Exchange exchange();
 
-    /** The request in hand was put aside and is in hand no more; its exchange is not this reader's. */
+    /** The current request was put aside and is in flight no more; its exchange is not this reader's. */
     void leave();
 
     /** Its thread is about to wait for something else than a request. */

@@ -9,7 +9,7 @@ import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.WaitCause;
 
 /**
- * What the request in hand has waited for, and how long. Belongs to a reader, which alone uses it but for {@link #now},
+ * What the current request has waited for, and how long. Belongs to a reader, which alone uses it but for {@link #now},
  * {@link #what} and {@link #outerBegin}; waits allocate nothing. A request that does not wait costs nothing here.
  */
 public final class WaitTimes implements CallerThread.Wait {

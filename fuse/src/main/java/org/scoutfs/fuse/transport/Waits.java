@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 final class Waits {
-    private final LongSupplier inHand;
+    private final LongSupplier inFlight;
 
     /** The request that was given up last. */
     @GuardedBy("this")
@@ -26,9 +26,9 @@ final class Waits {
     @GuardedBy("this")
     private @Nullable Runnable wake;
 
-    /** @param inHand unique number of the reader's request, 0 if it has none */
-    Waits(LongSupplier inHand) {
-        this.inHand = inHand;
+    /** @param inFlight unique number of the reader's request, 0 if it has none */
+    Waits(LongSupplier inFlight) {
+        this.inFlight = inFlight;
     }
 
     /** By the reader. @return false: given up already */
@@ -46,19 +46,19 @@ final class Waits {
     /** What is done after an answer is done for nobody who could give it up. */
     @GuardedBy("this")
     private boolean isGivenUp() {
-        long unique = inHand.getAsLong();
+        long unique = inFlight.getAsLong();
         return unique != 0 && unique == givenUp;
     }
 
-    /** By the reader: the request in hand cannot be begun anew from here on. */
+    /** By the reader: the current request cannot be begun anew from here on. */
     synchronized void change() {
-        changing = inHand.getAsLong();
+        changing = inFlight.getAsLong();
         if (anew && givenUp == changing) {
             givenUp = 0;
         }
     }
 
-    /** @return false if the request is not in hand any more */
+    /** @return false if the request is not in flight any more */
     boolean giveUp(long unique) {
         return giveUp(unique, false);
     }
@@ -71,7 +71,7 @@ final class Waits {
     private boolean giveUp(long unique, boolean newAnew) {
         Runnable toWake;
         synchronized (this) {
-            if (inHand.getAsLong() != unique || (newAnew && changing == unique)) {
+            if (inFlight.getAsLong() != unique || (newAnew && changing == unique)) {
                 return false;
             }
             anew = newAnew && (anew || givenUp != unique);

@@ -12,8 +12,8 @@
  *
  * <p><b>Waiting.</b> A few {@link org.scoutfs.fuse.transport.Reader} threads serve requests one at a time. One that is
  * about to wait is replaced by another ({@link org.scoutfs.fuse.transport.ReaderPool}), so a mount never stands still.
- * What it has in hand everybody may look at, without a lock: {@link org.scoutfs.fuse.transport.InFlight}. Its wait ends
- * early if the caller is killed or interrupted ({@link org.scoutfs.fuse.transport.Interrupts}), or is to ask again
+ * What it has in flight everybody may look at, without a lock: {@link org.scoutfs.fuse.transport.InFlight}. Its wait
+ * ends early if the caller is killed or interrupted ({@link org.scoutfs.fuse.transport.Interrupts}), or is to ask again
  * ({@link org.scoutfs.fuse.transport.Waits}).
  *
  * <p><b>Offline data.</b> A READ, WRITE or SETATTR that meets offline contents leaves its reader and waits in

@@ -87,6 +87,7 @@ class NameLeasesTest {
         private final Random random;
         private final Simulation simulation;
         private final Ticks ticks;
+        private final PendingReplies pending;
         private final NameLeases leases;
         private final KernelGroups groups;
 
@@ -100,7 +101,8 @@ class NameLeasesTest {
             this.simulation = new Simulation(seed);
             this.ticks = new Ticks(simulation, List.of(1, 4, 7, 10).get(random.nextInt(4)) * MILLI);
             this.groups = new KernelGroups(simulation.clock(), List.of(0, 20).get(random.nextInt(2)), 1000);
-            this.leases = new NameLeases(groups, simulation.clock(), ticks::lagNanos, new Counters());
+            this.pending = new PendingReplies(groups, simulation.clock());
+            this.leases = new NameLeases(groups, pending, simulation.clock(), ticks::lagNanos, new Counters());
             for (int i = 0; i < DIRECTORIES; i++) {
                 groups.giveLookup(directory(i), groups.now(), false);
             }
@@ -165,7 +167,7 @@ class NameLeasesTest {
             long since = groups.now();
             sleep(random.nextInt(3) * MILLI);
             boolean[] through = new boolean[1];
-            long valid = leases.give(tid, tid, dir, since, () -> through[0]);
+            long valid = leases.give(tid, dir, since, () -> through[0]);
             if (valid == 0) {
                 return;
             }
@@ -197,7 +199,7 @@ class NameLeasesTest {
             if (kernel.stream().anyMatch(entry -> isValid(entry, dir))) {
                 inUse++;
             }
-            leases.awaitCallers(one -> one / 1024 == dir / 1024, () -> {});
+            pending.awaitCallers(one -> one / 1024 == dir / 1024, () -> {});
             leases.awaitExpiry(List.of(group));
             assertThat(simulation.failures()).isEmpty();
             assertThat(kernel.stream().filter(entry -> isValid(entry, dir)).count())

@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Timeout;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.fuse.MemoryVolume;
+import org.scoutfs.fuse.cache.DirectoryNodes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroups;
 import org.scoutfs.fuse.caller.CallerState;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.mount.Kernel;
+import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Terms;
@@ -107,9 +109,12 @@ class MutatedRequestsTest {
             OpenFiles files = new OpenFiles(mount.vfs(), host);
             ParkedRequests parked =
                     new ParkedRequests(host.clock(), new CallerState(kernel.processes()), 16, counters, 0);
-            KernelCache cache =
-                    new KernelCache(kernel, terms, mount.vfs(), groups, files, List::of, parked, host, counters);
-            Session session = new Session(mount.vfs(), terms, files, cache, host, counters);
+            DirectoryNodes directories = new DirectoryNodes(counters);
+            Notifier notifier = new Notifier(kernel.device(), directories::of, host.threads(), counters);
+            KernelCache cache = new KernelCache(
+                    kernel, terms, mount.vfs(), groups, directories, notifier, files, List::of, parked, host, counters);
+            Session session = new Session(
+                    mount.vfs(), terms, files, groups, directories, cache, RequestWatch.NONE, host, counters);
             Dispatcher dispatcher = new Dispatcher(session, parked, new Life(), "", counters);
             MemorySource source = new MemorySource(MAX_BYTES);
             int served = 0;
@@ -137,7 +142,7 @@ class MutatedRequestsTest {
                 }
             }
             assertThat(served).isGreaterThan(ROUNDS / 100);
-            cache.notifier.close();
+            notifier.close();
             parked.close();
         }
     }

@@ -71,7 +71,7 @@ class LostChangesTest {
     }
 
     private LostChanges daemon(Ledger ledger, OpenFiles its) {
-        return new LostChanges(ledger, vfs, its, new HandleNotes(ledger, its), new Counters());
+        return new LostChanges(ledger, vfs, its, new HandleRecords(ledger, its), new Counters());
     }
 
     private LostChanges successor(HeapMemory left) throws FsException {
@@ -79,16 +79,16 @@ class LostChangesTest {
     }
 
     private void defer() {
-        files.late.take(file, false, 0, MemorySegment.ofArray(new byte[10]));
+        files.deferred.take(file, false, 0, MemorySegment.ofArray(new byte[10]));
     }
 
     private void write() {
         leader.release();
-        files.late.awaitWritten(0, -1);
+        files.deferred.awaitWritten(0, -1);
     }
 
     private boolean isReportedAfterACrash() throws FsException {
-        ChangeNotes notes = new ChangeNotes(Ledger.of(memory.copy()));
+        ChangeRecords notes = new ChangeRecords(Ledger.of(memory.copy()));
         notes.inherit(transaction + 1, inos -> assertThat(inos).isEmpty());
         return notes.takeLoss(file.ino());
     }

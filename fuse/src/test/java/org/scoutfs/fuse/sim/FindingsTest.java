@@ -26,8 +26,8 @@ class FindingsTest {
     private static final long MILLISECOND = 1_000_000;
 
     /**
-     * The user's thread has the first attributes of the root in hand when the other host wants them back. A kernel that
-     * is told so then drops them and gives EACCES; Linux 5.4 keeps them for a day.
+     * The user's thread has the first attributes of the root in flight when the other host wants them back. A kernel
+     * that is told so then drops them and gives EACCES; Linux 5.4 keeps them for a day.
      */
     @ParameterizedTest
     @EnumSource(LinuxVersion.class)
@@ -235,7 +235,7 @@ class FindingsTest {
 
     /**
      * Two slow READs keep a revocation in its first and in its second wait for windows. A third comes during that one,
-     * and is still in hand when pages are dropped.
+     * and is still in flight when pages are dropped.
      */
     @Test
     void aReadThatARevocationLeavesOutKeepsItsNote() throws Exception {
@@ -289,7 +289,7 @@ class FindingsTest {
         });
     }
 
-    /** Another thread has the listing of the root in hand, and applies it after the change. */
+    /** Another thread has the listing of the root in flight, and applies it after the change. */
     private static void whileAListingIsOnItsWay(Caller caller, Simulation.Body change) throws Exception {
         caller.processes().start(caller.machine().newCaller(caller.processes(), "late", 0), late -> {
             OpenDirectory root = openRoot(late);

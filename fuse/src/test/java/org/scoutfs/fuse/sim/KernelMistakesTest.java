@@ -42,20 +42,20 @@ class KernelMistakesTest {
                 leftOut(6, "mixed", "listings are not dropped", REVOKE, "dropListings"),
                 leftOut(5, "mixed", "pages are not dropped a second time", "cache/KernelCache.revoked", "drop"),
                 leftOut(30, "mixed", "a change beside the kernel drops nothing", "cache/KernelCache.outdate", "drop"),
-                leftOut(1, "mixed", "pages of READs in hand are not left out", "cache/PageDropper.inFlight", "add"),
+                leftOut(1, "mixed", "pages of READs in flight are not left out", "cache/PageDropper.inFlight", "add"),
                 leftOut(
                         3,
                         "mixed",
                         "mapped pages are filled under a lock for reading",
                         "file/WritableFiles.opened",
-                        "setStorable"),
+                        "setMappedWritable"),
                 leftOut(
                         20,
                         "mixed",
                         "an open for writing keeps the lock for reading",
                         "operation/OpenOperations.opened",
                         "readPages"),
-                leftOut(28, "6.1", "the lock goes before late stores have come", REVOKE, "awaitWrittenBack"));
+                leftOut(28, "6.1", "the lock goes before deferred write-back has come", REVOKE, "awaitWrittenBack"));
     }
 
     private static Arguments leftOut(long seed, String kernel, String name, String where, String call) {

@@ -22,7 +22,7 @@ final class WatchedEngine implements InvocationHandler {
         long nanosAfter(String operation, Object[] arguments);
     }
 
-    /** After these a reader has something in hand that may get old. */
+    /** After these a reader has something in flight that may get old. */
     private static final Set<String> OPERATIONS = Set.of(
             "lookupOrNull",
             "getattr",

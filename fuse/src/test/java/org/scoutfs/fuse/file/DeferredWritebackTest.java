@@ -28,7 +28,7 @@ import org.scoutfs.vfs.Vfs;
 
 /** Bytes that the kernel wrote back too early wait in order, and everybody who has to see them waits for them. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class LateStoresTest {
+class DeferredWritebackTest {
     private final Semaphore leader = new Semaphore(0);
     private final List<String> written = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean forced;
@@ -51,7 +51,7 @@ class LateStoresTest {
     private final Host host = Host.system();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     private final Host watched = host.watchedBy((thread, failure) -> failures.add(failure), "late");
-    private final LateStores late = new LateStores(vfs, host.clock(), watched.threads());
+    private final DeferredWriteback late = new DeferredWriteback(vfs, host.clock(), watched.threads());
 
     private long first;
     private long second;

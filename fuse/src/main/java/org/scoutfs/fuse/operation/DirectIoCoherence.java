@@ -18,11 +18,11 @@ import org.scoutfs.libc.Platform;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * Reads, writes, looks and changes of size that go past the kernel's pages of a file, beside programs that have it
+ * Reads, writes, seeks and changes of size that go past the kernel's pages of a file, beside programs that have it
  * mapped: each sees what was stored before it, and is not undone by what the kernel writes back after it. How is told
  * in {@link WritableFile}.
  */
-final class PastPages {
+final class DirectIoCoherence {
     private static final long PAGE = Platform.pageBytes();
 
     private final Session session;
@@ -34,9 +34,9 @@ final class PastPages {
      */
     private final boolean careful;
 
-    PastPages(Session session) {
+    DirectIoCoherence(Session session) {
         this.session = session;
-        this.mapped = session.cache.mapped;
+        this.mapped = session.cache.mapped();
         this.careful = session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP);
     }
 
@@ -104,7 +104,7 @@ final class PastPages {
      * with O_DIRECT it may have done so before.
      */
     private boolean matters(WritableFile writable, boolean direct) {
-        return (direct || !careful || writable.isStorable()) && writable.mayBeKept();
+        return (direct || !careful || writable.isMappedWritable()) && writable.mayBeKept();
     }
 
     private int overwrite(
@@ -127,7 +127,7 @@ final class PastPages {
     void fallocate(Handle handle, int mode, long offset, long length, boolean killSuidgid) throws FsException {
         WritableFile writable = writable(handle);
         boolean grows = (mode & Vfs.FALLOC_KEEP_SIZE) == 0;
-        if (writable == null || !grows || !writable.isStorable() || !writable.mayBeKept()) {
+        if (writable == null || !grows || !writable.isMappedWritable() || !writable.mayBeKept()) {
             session.vfs.fallocate(handle.file, mode, offset, length, killSuidgid);
             return;
         }
@@ -149,7 +149,7 @@ final class PastPages {
      */
     Attributes resize(Credentials who, long ino, AttributeChanges changes, long newSize) throws FsException {
         WritableFile writable = session.files.changing(ino);
-        if (writable != null && writable.isStorable() && writable.mayBeKept()) {
+        if (writable != null && writable.isMappedWritable() && writable.mayBeKept()) {
             long size = session.vfs.getattr(ino).size();
             if (newSize > size && size % PAGE != 0) {
                 writable.overwrite(size, end(size, PAGE - size % PAGE));
@@ -158,14 +158,14 @@ final class PastPages {
         try {
             return session.vfs.setattr(who, ino, changes);
         } finally {
-            session.cache.grown.truncated(ino);
+            session.cache.grown().truncated(ino);
         }
     }
 
     /** A hole is where nothing is in the file: so what a program has stored there has to come into the file first. */
     long seek(Handle handle, long offset, int whence) throws FsException {
         long ino = handle.ino();
-        if (!session.files.writable.isStorable(ino)) {
+        if (!session.files.writable.isMappedWritable(ino)) {
             return session.vfs.seek(handle.file, offset, whence);
         }
         long size = session.vfs.getattr(ino).size();

@@ -12,11 +12,11 @@ import org.scoutfs.ledger.Records;
  * The inodes for whose pages a notification may be waiting in the kernel, in the ledger. Such a wait keeps a killed
  * daemon from ending (spec/fuse/restarts.md#the-guardian). A record is an inode number. Safe for all threads.
  */
-public final class NotificationNotes {
+public final class NotificationRecords {
     private final Records records;
     private volatile List<MemorySegment> inherited;
 
-    public NotificationNotes(Ledger ledger) {
+    public NotificationRecords(Ledger ledger) {
         this.records = ledger.records(Ledger.Area.NOTIFICATIONS, Long.BYTES);
         this.inherited = records.takeInherited();
     }

@@ -16,7 +16,7 @@ import org.scoutfs.ledger.Records;
  * <p>A record is about 16 node ids whose inode numbers follow one another. Its key is the first of them with the halves
  * exchanged, plus 1. Then come 16 words: a count, and the two marks below.
  */
-final class LookupNotes {
+final class LookupRecords {
     /**
      * An earlier daemon has counted, and may have died before its reply or amid a FORGET: the count may be too high.
      */
@@ -38,7 +38,7 @@ final class LookupNotes {
     private final List<LongTable<MemorySegment>> stripes =
             Stream.generate(LongTable<MemorySegment>::new).limit(STRIPES).toList();
 
-    LookupNotes(Ledger ledger) {
+    LookupRecords(Ledger ledger) {
         this.records = ledger.records(Ledger.Area.LOOKUPS, (1 + RUN) * Long.BYTES);
     }
 
@@ -58,7 +58,7 @@ final class LookupNotes {
         }
     }
 
-    /** The reply in hand gives one more. */
+    /** The current reply gives one more. */
     void give(long node) {
         long key = key(node);
         LongTable<MemorySegment> stripe = stripe(key);

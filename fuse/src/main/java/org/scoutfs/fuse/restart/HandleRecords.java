@@ -34,7 +34,7 @@ import org.scoutfs.vfs.Vfs;
  *  24   8 1: a directory, 2: past the page cache, 4: its next sync is to report lost changes; 8 and 16 are ignored
  * </pre>
  */
-final class HandleNotes {
+final class HandleRecords {
     private static final int NODE = 8;
     private static final int FLAGS = 16;
     private static final int MARKS = 24;
@@ -56,7 +56,7 @@ final class HandleNotes {
 
     private volatile boolean anyInherited;
 
-    HandleNotes(Ledger ledger, OpenFiles files) {
+    HandleRecords(Ledger ledger, OpenFiles files) {
         this.records = ledger.records(Ledger.Area.HANDLES, RECORD_BYTES);
         this.files = files;
     }
@@ -110,7 +110,7 @@ final class HandleNotes {
         return (record.get(JAVA_LONG, MARKS) & mark) != 0;
     }
 
-    /** The reply in hand gives this one. */
+    /** The current reply gives this one. */
     void opened(long fh, long node, Handle handle) {
         MemorySegment used = find(fh);
         MemorySegment record = used != null ? used : put(fh, records.take());

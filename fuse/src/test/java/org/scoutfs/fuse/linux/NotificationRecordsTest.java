@@ -8,18 +8,18 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.notify.NotificationNotes;
+import org.scoutfs.fuse.notify.NotificationRecords;
 import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.ledger.HeapMemory;
 import org.scoutfs.ledger.Ledger;
 
-class NotificationNotesTest {
+class NotificationRecordsTest {
     private static final long SECOND = 1_000_000_000;
 
     private final HeapMemory memory = new HeapMemory();
 
     private Set<Long> afterCrash() throws FsException {
-        return new NotificationNotes(Ledger.of(memory.copy())).inherited();
+        return new NotificationRecords(Ledger.of(memory.copy())).inherited();
     }
 
     @Test
@@ -30,7 +30,7 @@ class NotificationNotesTest {
                         _ -> new long[] {ScriptedDaemon.FILE},
                         daemon.host.threads(),
                         new Counters())) {
-            notifier.keepNotes(new NotificationNotes(Ledger.create(memory)));
+            notifier.recordIn(new NotificationRecords(Ledger.create(memory)));
             SystemCalls thread = daemon.kernel.newThread("reader", 0, 0);
             int fd = daemon.open(thread, O_RDONLY, 1);
             daemon.start(() -> thread.pread(fd, 0, 1).length);

@@ -8,20 +8,20 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.restart.LookupNotes.Left;
+import org.scoutfs.fuse.restart.LookupRecords.Left;
 import org.scoutfs.ledger.HeapMemory;
 import org.scoutfs.ledger.Ledger;
 
-class LookupNotesTest {
+class LookupRecordsTest {
     private static final long NODE = 5L << 32;
 
     private HeapMemory memory = new HeapMemory();
-    private LookupNotes notes = new LookupNotes(Ledger.create(memory));
+    private LookupRecords notes = new LookupRecords(Ledger.create(memory));
 
     /** @return lookups by node id, as the successor finds them */
     private Map<Long, Long> crash() throws FsException {
         memory = memory.copy();
-        notes = new LookupNotes(Ledger.of(memory));
+        notes = new LookupRecords(Ledger.of(memory));
         Map<Long, Long> found = new HashMap<>();
         notes.inherit(count -> found.put(count.node(), count.lookups()));
         return found;
@@ -29,7 +29,7 @@ class LookupNotesTest {
 
     @Test
     void eachSuccessorFindsWhatTheKernelHas() throws FsException {
-        Random random = new Random(Seeds.next("LookupNotesTest"));
+        Random random = new Random(Seeds.next("LookupRecordsTest"));
         Map<Long, Long> kernel = new HashMap<>();
         for (int step = 1; step <= 20_000; step++) {
             long node = (1 + random.nextLong(100)) << 32 | random.nextInt(2);

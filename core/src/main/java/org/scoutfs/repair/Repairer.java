@@ -25,7 +25,7 @@ import org.scoutfs.format.Zones;
 import org.scoutfs.host.Host;
 
 /** Puts damages right, and says in words what it did. One thread. */
-final class Mender {
+final class Repairer {
     private static final String TOO_FEW =
             "too few free blocks are at hand: mount the volume once, which gets more, and unmount it";
 
@@ -40,7 +40,7 @@ final class Mender {
     private boolean changedFiles;
 
     /** @param hasMemory whether more changes fit into it; asked after each transaction */
-    Mender(Host host, BlockDevice meta, BooleanSupplier hasMemory) {
+    Repairer(Host host, BlockDevice meta, BooleanSupplier hasMemory) {
         this.host = host;
         this.meta = meta;
         this.hasMemory = hasMemory;
@@ -68,7 +68,7 @@ final class Mender {
      * @throws FsException if the volume is damaged where that had to be changed; it is as before, or has some of the
      *     changes as a whole
      */
-    boolean mend(List<Damage> damages) throws FsException, IOException {
+    boolean repair(List<Damage> damages) throws FsException, IOException {
         int before = done.count();
         List<Damage> remaining = done.remaining(damages);
         counts(remaining);
@@ -164,7 +164,7 @@ final class Mender {
             }
             while (!left.isEmpty() && volume.hasRoom()) {
                 Damage damage = left.remove();
-                String change = mend(volume, damage);
+                String change = repair(volume, damage);
                 if (!change.isEmpty()) {
                     changes.add(damage, change);
                 }
@@ -179,7 +179,7 @@ final class Mender {
     }
 
     /** What changed in words; empty if nothing did. */
-    private static String mend(RepairTransaction volume, Damage damage) throws FsException {
+    private static String repair(RepairTransaction volume, Damage damage) throws FsException {
         return switch (damage) {
             case Damage.FreeBlock block -> {
                 volume.take(block.allocator().equals("meta_alloc[0]") ? 0 : 1, block.blkno());

@@ -8,9 +8,9 @@ import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.ledger.Records;
 
 /**
- * How far the request of a {@link RingEntry} has come, for a successor (spec/fuse/restarts.md#requests-in-hand). The
- * notes lie in the entry's first page, behind what the kernel uses. A reply overwrites its request, so the beginning of
- * that is kept here too.
+ * How far the request of a {@link RingEntry} has come, for a successor (spec/fuse/restarts.md#requests-in-flight). It
+ * lies in the entry's first page, behind what the kernel uses. A reply overwrites its request, so the beginning of that
+ * is kept here too.
  *
  * <pre>
  *  off len field
@@ -22,7 +22,7 @@ import org.scoutfs.ledger.Records;
  * 1024 512 the beginning of its payload
  * </pre>
  */
-final class EntryNotes {
+final class RingEntryRecord {
     /** Holds each name. Only the reply of an ioctl can overwrite more of its request. */
     private static final int KEPT_BYTES = 512;
 
@@ -44,7 +44,7 @@ final class EntryNotes {
 
     private final MemorySegment entry;
 
-    EntryNotes(MemorySegment entry) {
+    RingEntryRecord(MemorySegment entry) {
         this.entry = entry;
     }
 

@@ -12,16 +12,16 @@ import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.vfs.Vfs;
 
-/** Notes around each request the lookups and open files that the kernel gets and gives back. Safe for all threads. */
-final class Notes {
-    final LookupNotes lookups;
-    final HandleNotes handles;
+/** Records around each request the lookups and open files that the kernel gets and gives back. Safe for all threads. */
+final class RecoveryRecords {
+    final LookupRecords lookups;
+    final HandleRecords handles;
 
     private final OpenFiles files;
 
-    Notes(Ledger ledger, OpenFiles files) {
-        this.lookups = new LookupNotes(ledger);
-        this.handles = new HandleNotes(ledger, files);
+    RecoveryRecords(Ledger ledger, OpenFiles files) {
+        this.lookups = new LookupRecords(ledger);
+        this.handles = new HandleRecords(ledger, files);
         this.files = files;
     }
 

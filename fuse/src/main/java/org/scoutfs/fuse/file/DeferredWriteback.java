@@ -31,13 +31,13 @@ import org.scoutfs.vfs.Vfs;
  * its own, since files may wait for each other's locks. Safe for all threads; while there are none a request costs a
  * volatile read.
  */
-public final class LateStores {
+public final class DeferredWriteback {
     /** Limit of the bytes kept here. Beyond it, write-back waits in the kernel. */
     private static final long MAX_BYTES = 64L << 20;
 
     private static final int ATTEMPTS = 5;
     private static final long PAUSE_NANOS = 1_000_000_000;
-    private static final System.Logger LOG = System.getLogger(LateStores.class.getName());
+    private static final System.Logger LOG = System.getLogger(DeferredWriteback.class.getName());
 
     /**
      * The bytes are never compared.
@@ -78,7 +78,7 @@ public final class LateStores {
     private volatile boolean any;
     private volatile Observer observer = new Observer() {};
 
-    public LateStores(Vfs vfs, HostClock clock, HostThreads threads) {
+    public DeferredWriteback(Vfs vfs, HostClock clock, HostThreads threads) {
         this.vfs = vfs;
         this.clock = clock;
         this.threads = threads;
@@ -259,12 +259,12 @@ public final class LateStores {
      * @throws FsException EINTR if the caller is being killed
      */
     public void await(long first, long last) throws FsException {
-        boolean told = false;
+        boolean reported = false;
         lock.lock();
         try {
             while (anyWithin(first, last)) {
-                if (!told) {
-                    told = true;
+                if (!reported) {
+                    reported = true;
                     lock.unlock();
                     try {
                         CallerThread.beforeBlocking();

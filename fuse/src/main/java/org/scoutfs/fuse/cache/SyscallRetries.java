@@ -17,13 +17,13 @@ import org.scoutfs.fuse.transport.ReaderList;
  * reach the program. So no system call is restarted twice: a thread is in another one when a request is answered that
  * comes last in one, or when {@code /proc} says so. Safe for all threads.
  */
-public final class Restarts {
+final class SyscallRetries {
     private static final int REMEMBERED = 1024;
 
     private final CallerState callers;
     private final ReaderList readers;
     private final DirectoryNodes directories;
-    private final NameLeases leases;
+    private final PendingReplies pending;
     private final Counter lookups;
 
     /** The system call that was restarted last, by thread. */
@@ -33,12 +33,16 @@ public final class Restarts {
     /** Whether there is any; most of the time there is none. */
     private volatile boolean any;
 
-    Restarts(
-            CallerState callers, ReaderList readers, DirectoryNodes directories, NameLeases leases, Counters counters) {
+    SyscallRetries(
+            CallerState callers,
+            ReaderList readers,
+            DirectoryNodes directories,
+            PendingReplies pending,
+            Counters counters) {
         this.callers = callers;
         this.readers = readers;
         this.directories = directories;
-        this.leases = leases;
+        this.pending = pending;
         this.lookups = counters.get("fuse_lookups_restarted");
     }
 
@@ -55,7 +59,7 @@ public final class Restarts {
             InFlight.View view = reader.exchange().inFlight().view();
             if (reader.isWaiting()
                     && view.opcode() == Opcode.LOOKUP
-                    && leases.isBeingListed(view.node())
+                    && pending.isBeingListed(view.node())
                     && !directories.isAnyAt(view.place())
                     && beginsAnew(view)
                     && reader.restart(view.unique())) {
@@ -65,7 +69,7 @@ public final class Restarts {
     }
 
     /** Whether the caller begins anew when this request is answered with ESTALE; it must be then. */
-    public boolean beginsAnew(InFlight.View view) {
+    boolean beginsAnew(InFlight.View view) {
         String call = view.pid() == 0 || view.type().anew() != RequestKind.Anew.BY_KERNEL
                 ? null
                 : callers.systemCall(view.pid());
@@ -84,7 +88,7 @@ public final class Restarts {
     }
 
     /** A request of this thread is answered, and not with ESTALE. */
-    public void answered(int tid, RequestKind kind) {
+    void answered(int tid, RequestKind kind) {
         if (any && !kind.has(RequestKind.Trait.ON_THE_WAY)) {
             synchronized (this) {
                 restarted.remove(tid);

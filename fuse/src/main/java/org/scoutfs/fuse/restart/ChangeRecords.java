@@ -27,7 +27,7 @@ import org.scoutfs.ledger.Records;
  *  16   8 a number that grows with each write; 2^63 - 1 after a change that only a commit makes durable
  * </pre>
  */
-final class ChangeNotes {
+final class ChangeRecords {
     private static final int SEQ = 8;
     private static final int STAMP = 16;
     private static final int RECORD_BYTES = 24;
@@ -65,7 +65,7 @@ final class ChangeNotes {
         }
     }
 
-    ChangeNotes(Ledger ledger) {
+    ChangeRecords(Ledger ledger) {
         this.records = ledger.records(Ledger.Area.CHANGES, RECORD_BYTES);
     }
 

@@ -10,21 +10,21 @@ import org.scoutfs.fuse.transport.ReaderList;
 import org.scoutfs.host.HostClock;
 
 /**
- * The requests that readers have in hand while something is taken back from the kernel. {@link KernelGroup} explains
+ * The requests that readers have in flight while something is taken back from the kernel. {@link KernelGroup} explains
  * the windows. Safe for all threads.
  */
-final class RepliesInHand {
+final class RepliesInFlight {
     private static final long WARNING_NANOS = 1_000_000_000;
     private static final long PAUSE_NANOS = 20_000;
     private static final long ANSWERS_NANOS = 2_000_000;
     private static final int SPINS = 100;
-    private static final System.Logger LOG = System.getLogger(RepliesInHand.class.getName());
+    private static final System.Logger LOG = System.getLogger(RepliesInFlight.class.getName());
 
     private final ReaderList readers;
     private final KernelGroups groups;
     private final HostClock clock;
 
-    RepliesInHand(ReaderList readers, KernelGroups groups, HostClock clock) {
+    RepliesInFlight(ReaderList readers, KernelGroups groups, HostClock clock) {
         this.readers = readers;
         this.groups = groups;
         this.clock = clock;
@@ -84,7 +84,7 @@ final class RepliesInHand {
         long deadline = clock.nanoTime() + ANSWERS_NANOS;
         for (Reader reader : readers.all()) {
             InFlight.View view = reader.exchange().inFlight().view();
-            if (view.type().has(RequestKind.Trait.TELLS_SIZE) && firstIno <= view.node() && view.node() <= lastIno) {
+            if (view.type().has(RequestKind.Trait.REPORTS_SIZE) && firstIno <= view.node() && view.node() <= lastIno) {
                 while (reader.exchange().inFlight().unique() == view.unique()
                         && reader.isRunnable()
                         && clock.nanoTime() < deadline) {
@@ -94,7 +94,7 @@ final class RepliesInHand {
         }
     }
 
-    /** Whether the caller of a request in hand has the mutex of this directory for itself. */
+    /** Whether the caller of a request in flight has the mutex of this directory for itself. */
     boolean isLockedExclusively(long dir) {
         return readers.all().stream()
                 .anyMatch(reader -> reader.exchange().inFlight().view().ownsExclusively(dir));

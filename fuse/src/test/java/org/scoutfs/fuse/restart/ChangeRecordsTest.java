@@ -10,14 +10,14 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.ledger.HeapMemory;
 import org.scoutfs.ledger.Ledger;
 
-class ChangeNotesTest {
+class ChangeRecordsTest {
     private HeapMemory memory = new HeapMemory();
-    private ChangeNotes notes = new ChangeNotes(Ledger.create(memory));
+    private ChangeRecords notes = new ChangeRecords(Ledger.create(memory));
 
     /** @return how many inodes have lost changes */
     private int crash(long openSeq) throws FsException {
         memory = memory.copy();
-        notes = new ChangeNotes(Ledger.of(memory));
+        notes = new ChangeRecords(Ledger.of(memory));
         List<Long> lost = new ArrayList<>();
         notes.inherit(openSeq, lost::addAll);
         return lost.size();
@@ -65,7 +65,7 @@ class ChangeNotesTest {
 
     @Test
     void earlierLossesGiveWayToNewOnes() throws FsException {
-        int most = ChangeNotes.MAX_UNREPORTED;
+        int most = ChangeRecords.MAX_UNREPORTED;
         LongStream.range(10, 10 + most).forEach(ino -> notes.changed(ino, 7));
         crash(7);
         notes.changed(1, 8);

@@ -25,8 +25,8 @@
         <module>hadoop</module>
         <module>fuse</module>
         <module>cli</module>
-        <module>archive</module>
         <module>tape</module>
+        <module>archive</module>
         <module>app</module>
         <module>bench</module>
         <module>summary</module>

@@ -187,6 +187,12 @@
                 </dependency>
                 <dependency>
                     <groupId>org.scoutfs</groupId>
+                    <artifactId>scoutfs-tape</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>org.scoutfs</groupId>
                     <artifactId>scoutfs-archive</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>

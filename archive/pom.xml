@@ -17,6 +17,10 @@
             <groupId>org.scoutfs</groupId>
             <artifactId>scoutfs-common</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.scoutfs</groupId>
+            <artifactId>scoutfs-tape</artifactId>
+        </dependency>
         <!-- For stores in S3 buckets. -->
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
@@ -136,6 +140,12 @@
                 <dependency>
                     <groupId>org.scoutfs</groupId>
                     <artifactId>scoutfs-core</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>org.scoutfs</groupId>
+                    <artifactId>scoutfs-tape</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>

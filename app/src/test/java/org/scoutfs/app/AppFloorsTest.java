@@ -28,7 +28,7 @@ class AppFloorsTest {
             "tape.scsi",
             "tape.device",
             "tape.cartridge",
-            "tape.selftest",
+            "tape.library tape.selftest",
             "cli.value cli.system",
             "cli.command",
             "cli.log cli.output cli.progress archive.storage",

@@ -11,9 +11,10 @@ import org.scoutfs.cli.system.Signals;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.SystemHost;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.device.Drive;
-import org.scoutfs.tape.scsi.SgDevice;
+import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.selftest.Selftest;
 import org.scoutfs.tape.selftest.Stop;
 
@@ -24,7 +25,7 @@ final class SelftestReport {
     static void run(Path device, long sizeBytes, PrintWriter out, PrintWriter err) throws FsException, IOException {
         BiConsumer<String, String> line = (name, text) -> out.println("%-17s %s".formatted(name + ":", text));
         try (SystemHost host = new SystemHost();
-                Drive drive = new Drive(SgDevice.openDrive(device), host.clock())) {
+                Drive drive = new Drive(ScsiBus.ofHost().open(NameText.of(device)), host.clock())) {
             Stop stop = new Stop();
             for (String signal : List.of("TERM", "INT", "HUP")) {
                 Signals.on(signal, () -> {

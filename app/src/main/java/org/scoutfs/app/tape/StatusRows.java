@@ -22,26 +22,28 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Element;
 import org.scoutfs.tape.device.Identity;
 import org.scoutfs.tape.device.TapeAlert;
-import org.scoutfs.tape.scsi.SgDevice;
-import org.scoutfs.tape.scsi.SgNodes;
+import org.scoutfs.tape.scsi.ScsiBus;
+import org.scoutfs.tape.scsi.ScsiDevice;
 
 /** What {@code scoutfs tape status} shows: a row for each device, and one for each cartridge of a library. */
 final class StatusRows {
     private StatusRows() {}
 
     static void list(List<Path> named, Output out) throws FsException, IOException {
-        List<Path> paths = named.isEmpty() ? SgNodes.find() : named;
-        if (paths.isEmpty()) {
+        ScsiBus bus = ScsiBus.ofHost();
+        List<String> names =
+                named.isEmpty() ? bus.names() : named.stream().map(NameText::of).toList();
+        if (names.isEmpty()) {
             throw new FsException(
                     Errno.ENODEV, "this host has no tape drive or changer; if it should have, try 'modprobe sg'");
         }
         List<DeviceStatus> devices = new ArrayList<>();
         try (SystemHost host = new SystemHost()) {
-            for (Path path : paths) {
-                try (SgDevice device = SgDevice.openDrive(path)) {
+            for (String name : names) {
+                try (ScsiDevice device = bus.open(name)) {
                     devices.add(DeviceStatus.of(device, host.clock()));
-                } catch (FsException | IOException e) {
-                    devices.add(DeviceStatus.failed(ShownText.of(NameText.of(path)), String.valueOf(e.getMessage())));
+                } catch (IOException e) {
+                    devices.add(DeviceStatus.failed(ShownText.of(name), String.valueOf(e.getMessage())));
                 }
             }
         }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.device.Command.Cdb;
 import org.scoutfs.tape.device.TapeException.Kind;
@@ -45,6 +46,11 @@ public final class Changer implements Closeable {
 
     /** Waits while the library starts or scans its slots. */
     public void awaitReady() throws IOException {
+        awaitReady(() -> false);
+    }
+
+    /** @param cancel polled each second; ends the wait with an InterruptedIOException */
+    public void awaitReady(BooleanSupplier cancel) throws IOException {
         long start = unit.clock.nanoTime();
         while (true) {
             try {
@@ -54,7 +60,7 @@ public final class Changer implements Closeable {
                 if (!Unit.isBecomingReady(e) || unit.clock.nanoTime() - start >= READY_TIMEOUT.toNanos()) {
                     throw e;
                 }
-                unit.pause();
+                unit.pause(cancel);
             }
         }
     }

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.device.Command.Cdb;
 import org.scoutfs.tape.device.TapeException.Kind;
@@ -88,6 +89,11 @@ public final class Drive implements Closeable {
      * @param forCartridge how long the drive may say that it is empty, as it does for a moment after a move
      */
     public void awaitReady(Duration forCartridge) throws IOException {
+        awaitReady(forCartridge, () -> false);
+    }
+
+    /** @param cancel polled each second; ends the wait with an InterruptedIOException */
+    public void awaitReady(Duration forCartridge, BooleanSupplier cancel) throws IOException {
         long start = unit.clock.nanoTime();
         while (true) {
             try {
@@ -100,7 +106,7 @@ public final class Drive implements Closeable {
                 if (unit.clock.nanoTime() - start >= limit.toNanos()) {
                     throw e;
                 }
-                unit.pause();
+                unit.pause(cancel);
             }
         }
     }

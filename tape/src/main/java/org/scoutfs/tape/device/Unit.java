@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.device.Command.Cdb;
@@ -156,8 +157,15 @@ final class Unit {
                 };
     }
 
+    void pause(BooleanSupplier cancel) throws InterruptedIOException {
+        if (cancel.getAsBoolean()) {
+            throw new InterruptedIOException(device.name() + ": cancelled while waiting for the device");
+        }
+        pause();
+    }
+
     /** Waits a second. */
-    void pause() throws InterruptedIOException {
+    private void pause() throws InterruptedIOException {
         try {
             clock.sleep(Duration.ofSeconds(1).toNanos());
         } catch (InterruptedException e) {

@@ -51,15 +51,26 @@ public final class SimulatedDrive implements ScsiDevice {
         KILL
     }
 
+    /** The end of a command that {@link Fault#KILL} has struck. */
+    static final class Killed extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Killed() {
+            super("no answer: KILL");
+        }
+    }
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Host host;
     private final Timing timing;
     private final String serial;
     private final long[] counts = new long[256];
     private final Set<Integer> unsupported = new HashSet<>();
+    private final Set<Integer> alerts = new HashSet<>();
 
     private @Nullable SimulatedCartridge cartridge;
     private @Nullable Transport transport;
+    private @Nullable String refusedSuffix;
     private long readyNanos;
     private int attention = Replies.WAS_RESET;
     private boolean connected = true;
@@ -117,6 +128,16 @@ public final class SimulatedDrive implements ScsiDevice {
         }
     }
 
+    /** Makes it a drive of another generation than the cartridges whose barcodes end so. */
+    public void refuseCartridges(String suffix) {
+        locked(() -> refusedSuffix = suffix);
+    }
+
+    /** Sets a TapeAlert flag, until it is read. */
+    public void alert(int flag) {
+        locked(() -> alerts.add(flag));
+    }
+
     /** How often this command came. */
     public long count(int opcode) {
         return counts[opcode];
@@ -154,16 +175,16 @@ public final class SimulatedDrive implements ScsiDevice {
         }
     }
 
-    String serial() {
+    public String serial() {
         return serial;
     }
 
-    @Nullable
-    SimulatedCartridge cartridge() {
+    public @Nullable SimulatedCartridge cartridge() {
         return cartridge;
     }
 
-    boolean isThreaded() {
+    /** False once the cartridge is ejected. */
+    public boolean isThreaded() {
         return transport != null;
     }
 
@@ -196,7 +217,10 @@ public final class SimulatedDrive implements ScsiDevice {
                 readyNanos = host.clock().nanoTime() + Timing.nanos(timing.loadSeconds());
             }
             case LOST_ANSWER -> answer(cdb, data);
-            case KILL -> connected = false;
+            case KILL -> {
+                connected = false;
+                throw new Killed();
+            }
         }
         throw new IOException("no answer: " + now);
     }
@@ -245,9 +269,13 @@ public final class SimulatedDrive implements ScsiDevice {
             case 0x4d -> logSense(cdb[2] & 0x3f, data);
             default ->
                 transport != null && ready
-                        ? onTape(transport, cdb, data)
+                        ? isRefused(transport.cartridge) ? check(0x2_30_00) : onTape(transport, cdb, data)
                         : check(transport != null ? 0x2_04_01 : cartridge != null ? 0x2_04_02 : NO_MEDIUM);
         };
+    }
+
+    private boolean isRefused(SimulatedCartridge loaded) {
+        return refusedSuffix != null && loaded.barcode().endsWith(refusedSuffix);
     }
 
     private static Result onTape(Transport tape, byte[] cdb, MemorySegment data) {
@@ -280,7 +308,7 @@ public final class SimulatedDrive implements ScsiDevice {
         if (page == 0x2e) {
             ByteBuffer flags = ByteBuffer.allocate(4 + 64 * 5).putInt(page << 24 | 64 * 5);
             for (int flag = 1; flag <= 64; flag++) {
-                flags.putInt(flag << 16 | 1).put((byte) 0);
+                flags.putInt(flag << 16 | 1).put((byte) (alerts.remove(flag) ? 1 : 0));
             }
             return Replies.data(flags, data);
         }

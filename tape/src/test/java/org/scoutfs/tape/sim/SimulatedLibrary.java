@@ -3,6 +3,7 @@ package org.scoutfs.tape.sim;
 import static org.scoutfs.tape.sim.Replies.check;
 import static org.scoutfs.tape.sim.Replies.field;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -10,12 +11,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.scsi.ScsiDevice;
+import org.scoutfs.tape.sim.SimulatedDrive.Fault;
 
-/** A changer that follows SMC, with one robot, its drives, slots and one mail slot. Commands run one at a time. */
+/**
+ * A changer that follows SMC, with one robot, its drives, slots and mail slots. Commands run one at a time, so what an
+ * operator does waits for a move.
+ */
 public final class SimulatedLibrary implements ScsiDevice {
     public static final int ROBOT = 0;
     public static final int MAIL_SLOT = 16;
@@ -39,11 +46,23 @@ public final class SimulatedLibrary implements ScsiDevice {
     /** By element type, from 1. */
     private final List<Range> ranges;
 
-    private final Map<Integer, SimulatedCartridge> shelved = new HashMap<>();
+    private final Map<Integer, SimulatedCartridge> shelved = new ConcurrentHashMap<>();
     private final Map<SimulatedCartridge, Integer> sources = new HashMap<>();
+    private final Set<ScsiDevice> unplugged = ConcurrentHashMap.newKeySet();
+    private final Map<ScsiDevice, SimulatedBus.Handle> users = new ConcurrentHashMap<>();
+    private final long[] counts = new long[256];
     private int attention = Replies.WAS_RESET;
+    private volatile boolean doorOpen;
+    private volatile boolean hasIdentifiers = true;
+    private volatile @Nullable Fault fault;
+    private long commandsBeforeFault;
 
+    /** With one mail slot. */
     public SimulatedLibrary(Host host, Timing timing, int driveCount, int slots) {
+        this(host, timing, driveCount, slots, 1);
+    }
+
+    public SimulatedLibrary(Host host, Timing timing, int driveCount, int slots, int mailSlots) {
         this.host = host;
         this.timing = timing;
         for (int i = 0; i < driveCount; i++) {
@@ -52,8 +71,93 @@ public final class SimulatedLibrary implements ScsiDevice {
         ranges = List.of(
                 new Range(ROBOT, 1),
                 new Range(FIRST_SLOT, slots),
-                new Range(MAIL_SLOT, 1),
+                new Range(MAIL_SLOT, mailSlots),
                 new Range(FIRST_DRIVE, driveCount));
+    }
+
+    /** Its buses have one drive and no changer. The operator uses {@code drive(0).insert} and {@code remove}. */
+    public static SimulatedLibrary withoutRobot(Host host, Timing timing) {
+        SimulatedLibrary library = new SimulatedLibrary(host, timing, 1, 0, 0);
+        library.setPlugged(library, false);
+        return library;
+    }
+
+    /** For a new process. */
+    public SimulatedBus bus() {
+        List<ScsiDevice> devices = new ArrayList<>(drives.reversed());
+        devices.add(this);
+        return new SimulatedBus(devices, unplugged, users);
+    }
+
+    /** Takes a drive or this changer off the host, or brings it back. */
+    public void setPlugged(ScsiDevice device, boolean on) {
+        if (on) {
+            unplugged.remove(device);
+        } else {
+            unplugged.add(device);
+            users.remove(device);
+        }
+    }
+
+    /** The changer is not ready while its door is open, and reports a change afterwards. */
+    public void setDoorOpen(boolean open) {
+        doorOpen = open;
+    }
+
+    /** Element status no longer says which drive is which. */
+    public void hideIdentifiers() {
+        hasIdentifiers = false;
+    }
+
+    /** As {@link SimulatedDrive#failAfter}. A power failure resets it after the command; a write error does nothing. */
+    public void failAfter(long commands, @Nullable Fault next) {
+        commandsBeforeFault = commands;
+        fault = next;
+    }
+
+    /** How often this command came. */
+    public long count(int opcode) {
+        return counts[opcode];
+    }
+
+    /** An operator puts a cartridge into the first free slot. */
+    public void insert(SimulatedCartridge cartridge) {
+        Range slots = ranges.get(1);
+        for (int address = slots.first; slots.has(address); address++) {
+            if (at(address) == null) {
+                put(address, cartridge);
+                return;
+            }
+        }
+        throw new IllegalStateException("no slot is free for " + cartridge.barcode());
+    }
+
+    /** An operator takes a cartridge out, wherever it is. Returns whether it was there. */
+    public boolean remove(SimulatedCartridge cartridge) {
+        lock.lock();
+        try {
+            int address = addressOf(cartridge);
+            SimulatedDrive drive = driveAt(address);
+            if (drive != null) {
+                drive.remove();
+            }
+            put(address, null);
+            return address >= 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** -1 if it is not in the library. */
+    public int addressOf(SimulatedCartridge cartridge) {
+        for (Range range : ranges) {
+            for (int address = range.first; range.has(address); address++) {
+                if (cartridge.equals(at(address))) {
+                    return address;
+                }
+            }
+        }
+        return -1;
     }
 
     public SimulatedDrive drive(int number) {
@@ -85,18 +189,43 @@ public final class SimulatedLibrary implements ScsiDevice {
     public void close() {}
 
     @Override
-    public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) {
+    public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) throws IOException {
         lock.lock();
         try {
-            return answer(cdb, data);
+            counts[cdb[0] & 0xff]++;
+            Fault now = fault;
+            if (now == null || commandsBeforeFault-- > 0) {
+                return answer(cdb, data);
+            }
+            fault = null;
+            return suffer(now, cdb, data);
         } finally {
             lock.unlock();
         }
     }
 
+    private Result suffer(Fault now, byte[] cdb, MemorySegment data) throws IOException {
+        if (now == Fault.RESET) {
+            attention = Replies.WAS_RESET;
+        }
+        Result result = answer(cdb, data);
+        if (now == Fault.POWER_FAILURE) {
+            attention = Replies.WAS_RESET;
+        }
+        return switch (now) {
+            case RESET, WRITE_ERROR -> result;
+            case POWER_FAILURE, LOST_ANSWER -> throw new IOException("no answer: " + now);
+            case KILL -> throw new SimulatedDrive.Killed();
+        };
+    }
+
     private Result answer(byte[] cdb, MemorySegment data) {
         if (cdb[0] == 0x12) {
             return Replies.inquiry(cdb, data, 8, "SIMULATED ROBOT", "SIMLIBRARY");
+        }
+        if (doorOpen) {
+            attention = Replies.MEDIUM_CHANGED;
+            return check(0x2_04_03);
         }
         if (attention != 0) {
             Result result = check(attention);
@@ -131,7 +260,7 @@ public final class SimulatedLibrary implements ScsiDevice {
             return check(0x5_3b_90);
         }
         Replies.pass(host.clock(), Timing.nanos(timing.robotSeconds()));
-        if (cartridge.stuck) {
+        if (cartridge.stuck || source != null && source.isThreaded()) {
             return check(0x4_15_01);
         }
         if (source != null) {
@@ -158,7 +287,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         int first = Math.max(range.first, (int) field(cdb, 2, 2));
         int count = Math.clamp(range.first + range.count - first, 0, (int) field(cdb, 4, 2));
         boolean tags = (cdb[1] & 0x10) != 0;
-        boolean identifiers = (cdb[6] & 1) != 0 && type == 4;
+        boolean identifiers = (cdb[6] & 1) != 0 && type == 4 && hasIdentifiers;
         int length = 16 + (tags ? TAG_BYTES : 0) + (identifiers ? IDENTIFIER_BYTES : 0);
         ByteBuffer answer = ByteBuffer.allocate(16 + count * length);
         answer.putShort((short) first).putShort((short) count).putInt(8 + count * length);

@@ -1,0 +1,197 @@
+package org.scoutfs.tape.library;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.TapeAlert;
+import org.scoutfs.tape.library.LibraryState.DriveState;
+import org.scoutfs.tape.library.LibraryState.Use;
+
+/** All that the threads of a library share, with its lock. Fields are used inside of read, change and await. */
+final class Bays {
+    private static final long CANCEL_POLL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Asked under the lock; may take what it waits for. */
+    interface Until {
+        boolean holds() throws IOException;
+    }
+
+    final HostClock clock;
+    final List<Bay> all = new CopyOnWriteArrayList<>();
+    final List<Request> queue = new ArrayList<>();
+    final Stock stock = new Stock();
+    final Alerts changerAlerts = new Alerts();
+    Set<String> drained = Set.of();
+    long loads;
+
+    /** Whether the last attempt to learn what is in the library has succeeded. */
+    volatile boolean known;
+
+    volatile boolean closed;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private final Consumer<String> log;
+    private final List<String> lines = new ArrayList<>();
+    private String problem = "";
+
+    Bays(HostClock clock, Consumer<String> log) {
+        this.clock = clock;
+        this.log = log;
+    }
+
+    <T> T read(Supplier<T> reader) {
+        lock.lock();
+        try {
+            return reader.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Afterwards free bays go to those who wait. */
+    void change(Runnable change) {
+        List<String> toLog = read(() -> {
+            change.run();
+            dispatch().run(stock.present()::contains);
+            changed.signalAll();
+            List<String> copy = List.copyOf(lines);
+            lines.clear();
+            return copy;
+        });
+        toLog.forEach(log);
+    }
+
+    /** Inside of a change. The line is logged when the lock is free. */
+    void log(String line) {
+        lines.add(line);
+    }
+
+    void await(Until until, BooleanSupplier cancel) throws IOException {
+        while (true) {
+            requireGoingOn(cancel);
+            lock.lock();
+            try {
+                if (until.holds()) {
+                    return;
+                }
+                clock.awaitNanos(lock, changed, CANCEL_POLL_NANOS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for the tape library");
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    void requireGoingOn(BooleanSupplier cancel) throws InterruptedIOException {
+        if (closed || cancel.getAsBoolean()) {
+            throw new InterruptedIOException(
+                    closed ? "the tape library is closed" : "cancelled while waiting for the tape library");
+        }
+    }
+
+    Dispatch dispatch() {
+        return new Dispatch(all, this::isUsable, queue);
+    }
+
+    boolean isUsable(Bay bay) {
+        return bay.problem.isEmpty() && !drained.contains(bay.serial());
+    }
+
+    int usable() {
+        return read(() -> (int) all.stream().filter(this::isUsable).count());
+    }
+
+    List<String> wanted() {
+        return read(() -> stock.wanted(clock.nanoTime()));
+    }
+
+    /** For a chore, if it is free and the condition holds under the lock. */
+    boolean claimIf(Bay bay, BooleanSupplier condition) {
+        return read(() -> {
+            boolean takes = !bay.claimed && condition.getAsBoolean();
+            bay.claimed |= takes;
+            return takes;
+        });
+    }
+
+    void release(Bay bay) {
+        change(() -> free(bay));
+    }
+
+    /** Inside of a change. */
+    void free(Bay bay) {
+        bay.claimed = false;
+        bay.claimedFor = "";
+        bay.mounted = false;
+    }
+
+    /** Inside of a change. */
+    void holds(Bay bay, boolean full, String barcode) {
+        if (full != bay.full || !barcode.equals(bay.barcode)) {
+            bay.idleSinceNanos = clock.nanoTime();
+            bay.changed = true;
+        }
+        bay.full = full;
+        bay.barcode = barcode;
+    }
+
+    /** Inside of a change. Empty if the devices work. */
+    void problem(String text) {
+        if (!text.equals(problem) && !closed) {
+            log(text.isEmpty() ? "the tape devices work again" : text);
+        }
+        problem = text;
+    }
+
+    long othersWaitNanos(Bay bay) {
+        return read(() -> drained.contains(bay.serial())
+                ? Mount.DRAINED_NANOS
+                : queue.stream()
+                        .filter(request -> request.waitsFor.contains(bay))
+                        .mapToLong(request -> Math.max(1, clock.nanoTime() - request.sinceNanos))
+                        .max()
+                        .orElse(0));
+    }
+
+    LibraryState state() {
+        return read(() -> new LibraryState(
+                all.stream().map(this::stateOf).toList(),
+                changerAlerts.current(clock.nanoTime()),
+                List.copyOf(stock.present()),
+                stock.inMailSlots,
+                wanted(),
+                stock.stuck(),
+                stock.leftOut,
+                loads,
+                problem));
+    }
+
+    private DriveState stateOf(Bay bay) {
+        List<TapeAlert> alerts = bay.alerts.current(clock.nanoTime());
+        Use use = bay.mounted || !bay.claimedFor.isEmpty()
+                ? Use.IN_USE
+                : !bay.problem.isEmpty() ? Use.FAILED : drained.contains(bay.serial()) ? Use.DRAINED : Use.IDLE;
+        return new DriveState(
+                bay.serial(),
+                bay.device().name(),
+                bay.barcode,
+                use,
+                bay.problem,
+                bay.errors,
+                alerts.stream().anyMatch(Alerts::asksForCleaning),
+                alerts);
+    }
+}

@@ -1,0 +1,170 @@
+package org.scoutfs.tape.library;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.device.Identity;
+import org.scoutfs.tape.scsi.ScsiBus;
+
+/** Finds devices by their serial numbers, and closes all at the end. Safe for all threads. */
+final class Devices {
+    static final String CHANGER = "changer-";
+    static final String DRIVE = "drive-";
+
+    record Found(OpenDevice device, Identity identity) {}
+
+    private final ScsiBus bus;
+    private final HostClock clock;
+    private final Map<String, OpenDevice> opened = new ConcurrentHashMap<>();
+
+    /** Held during a search, which has devices open that another search may need. */
+    private final ReentrantLock searching = new ReentrantLock();
+
+    /** What each name was when it was last opened. Devices of other programs are not opened again without need. */
+    private final Map<String, Identity> known = new ConcurrentHashMap<>();
+
+    private volatile boolean closed;
+
+    Devices(ScsiBus bus, HostClock clock) {
+        this.bus = bus;
+        this.clock = clock;
+    }
+
+    static String idOf(Identity identity) {
+        return (identity.type() == Identity.Type.CHANGER ? CHANGER : DRIVE)
+                + identity.serial().replaceAll("[^A-Za-z0-9._-]", "_");
+    }
+
+    /** See {@link Library#find}. */
+    String choose(@Nullable String named) throws IOException {
+        Map<String, String> changers = new LinkedHashMap<>();
+        Map<String, String> drives = new LinkedHashMap<>();
+        // A device that cannot be asked ends this: it may be the changer.
+        for (String name : named == null ? bus.names() : List.of(named)) {
+            Found found = identify(name);
+            found.device().close();
+            Identity identity = found.identity();
+            if (identity.type() == Identity.Type.OTHER) {
+                throw new IOException(ShownText.of(name) + " is neither a tape drive nor a changer");
+            }
+            (identity.type() == Identity.Type.CHANGER ? changers : drives)
+                    .putIfAbsent(identity.serial().isEmpty() ? " " + name : idOf(identity), ShownText.of(name));
+        }
+        Map<String, String> choice = changers.isEmpty() ? drives : changers;
+        if (choice.isEmpty()) {
+            throw new IOException("this host has no tape drive or changer; if it should have, try 'modprobe sg'");
+        }
+        String names = String.join(", ", choice.values());
+        if (choice.size() > 1) {
+            throw new IOException("this host has several " + (changers.isEmpty() ? "tape drives" : "changers") + " ("
+                    + names + "); name one");
+        }
+        String id = choice.keySet().iterator().next();
+        if (id.startsWith(" ")) {
+            throw new IOException(names + " has no serial number, so it could not be found again; take another");
+        }
+        return id;
+    }
+
+    /** Opens the device with this id, wherever it is now. */
+    Found open(String id) throws IOException {
+        searching.lock();
+        try {
+            List<String> names = new ArrayList<>(closedNames());
+            names.sort(Comparator.comparing(name -> {
+                Identity identity = known.get(name);
+                return identity == null ? 1 : idOf(identity).equals(id) ? 0 : 2;
+            }));
+            List<String> failures = new ArrayList<>();
+            for (String name : names) {
+                Found found = openIf(name, identity -> idOf(identity).equals(id), failures);
+                if (found != null) {
+                    return found;
+                }
+            }
+            throw new IOException(ShownText.of(id) + " is not among the tape devices of this host"
+                    + (failures.isEmpty()
+                            ? "; check its power and cables"
+                            : " that can be opened: " + String.join("; ", failures)));
+        } finally {
+            searching.unlock();
+        }
+    }
+
+    /** Opens one more device that fits, if there is one. Adds why others could not be asked. */
+    @Nullable
+    Found discover(Predicate<Identity> fits, List<String> failures) throws IOException {
+        searching.lock();
+        try {
+            for (String name : closedNames()) {
+                Identity identity = known.get(name);
+                Found found = identity == null || fits.test(identity) ? openIf(name, fits, failures) : null;
+                if (found != null) {
+                    return found;
+                }
+            }
+            return null;
+        } finally {
+            searching.unlock();
+        }
+    }
+
+    void close() {
+        closed = true;
+        opened.values().forEach(OpenDevice::close);
+    }
+
+    private List<String> closedNames() throws IOException {
+        List<String> names = bus.names();
+        known.keySet().retainAll(names);
+        opened.values().removeIf(OpenDevice::isClosed);
+        return names.stream().filter(name -> !opened.containsKey(name)).toList();
+    }
+
+    private @Nullable Found openIf(String name, Predicate<Identity> fits, List<String> failures) throws IOException {
+        try {
+            Found found = identify(name);
+            if (fits.test(found.identity())) {
+                return found;
+            }
+            found.device().close();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            failures.add(String.valueOf(e.getMessage()));
+        }
+        return null;
+    }
+
+    private Found identify(String name) throws IOException {
+        requireOpen();
+        OpenDevice device = new OpenDevice(bus.open(name));
+        opened.put(name, device);
+        try {
+            requireOpen();
+            Identity identity = new Drive(device, clock).identity();
+            known.put(name, identity);
+            return new Found(device, identity);
+        } catch (IOException | RuntimeException e) {
+            device.close();
+            throw e;
+        }
+    }
+
+    private void requireOpen() throws InterruptedIOException {
+        if (closed) {
+            throw new InterruptedIOException("the tape library is closed");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package org.scoutfs.tape.library;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.scoutfs.tape.device.Changer;
+import org.scoutfs.tape.device.Element;
+
+/** The elements of a changer at one moment. */
+record Inventory(List<Element> elements) {
+    /** @param leftOut why the other cartridges cannot be mounted */
+    record Usable(Set<String> barcodes, List<String> leftOut) {}
+
+    List<Element> of(Element.Type type) {
+        return elements.stream().filter(element -> element.type() == type).toList();
+    }
+
+    Optional<Element> elementOf(Bay bay) {
+        return Changer.elementOf(bay.identity, of(Element.Type.DRIVE));
+    }
+
+    /** In a slot, or in the robot's hand. */
+    Optional<Element> shelved(String barcode) {
+        return elements.stream()
+                .filter(element -> element.type() == Element.Type.SLOT || element.type() == Element.Type.ROBOT)
+                .filter(element -> element.barcode().equals(barcode))
+                .findFirst();
+    }
+
+    List<Element> inMailSlots() {
+        return of(Element.Type.MAIL_SLOT).stream().filter(Element::full).toList();
+    }
+
+    /** Those that are not the home of a cartridge in a drive come first. */
+    List<Element> free(Element.Type type) {
+        Set<Integer> homes =
+                of(Element.Type.DRIVE).stream().map(Element::source).collect(Collectors.toSet());
+        return of(type).stream()
+                .filter(element -> !element.full() && element.accessible() && !element.abnormal())
+                .sorted((a, b) -> Boolean.compare(homes.contains(a.address()), homes.contains(b.address())))
+                .toList();
+    }
+
+    /** The slot that a cartridge came from, else any free one. */
+    Optional<Element> homeOf(Element holder) {
+        List<Element> free = free(Element.Type.SLOT);
+        return free.stream()
+                .filter(slot -> slot.address() == holder.source())
+                .findFirst()
+                .or(() -> free.stream().findFirst());
+    }
+
+    /** A free slot, if enough stay for the cartridges in drives. */
+    Optional<Element> spareSlot() {
+        List<Element> free = free(Element.Type.SLOT);
+        return free.size()
+                        > of(Element.Type.DRIVE).stream().filter(Element::full).count()
+                ? Optional.of(free.getFirst())
+                : Optional.empty();
+    }
+
+    Usable usable(List<Bay> bays) {
+        List<Element> ours =
+                bays.stream().flatMap(bay -> elementOf(bay).stream()).toList();
+        List<String> leftOut = new ArrayList<>();
+        Map<String, List<Element>> places = new TreeMap<>();
+        for (Element element : elements) {
+            if (!element.full() || element.cleaning() || element.type() == Element.Type.MAIL_SLOT) {
+                continue;
+            }
+            if (element.barcode().isEmpty()) {
+                leftOut.add("the cartridge in element " + element.address() + " has no readable barcode; give it one");
+            } else {
+                places.computeIfAbsent(element.barcode(), _ -> new ArrayList<>())
+                        .add(element);
+            }
+        }
+        Set<String> barcodes = new TreeSet<>();
+        places.forEach((barcode, at) -> {
+            Element first = at.getFirst();
+            String name = "cartridge " + barcode;
+            if (at.size() > 1) {
+                leftOut.add(name + " is in the elements "
+                        + at.stream().map(Element::address).toList() + "; take out all but one");
+            } else if (first.type() == Element.Type.DRIVE && !ours.contains(first)) {
+                leftOut.add(name + " is in a drive that this host does not have (element " + first.address()
+                        + "); connect the drive, or move the cartridge to a slot");
+            } else if (first.type() == Element.Type.SLOT && !first.accessible()) {
+                leftOut.add(
+                        name + " is out of the robot's reach (element " + first.address() + "); check its magazine");
+            } else {
+                barcodes.add(barcode);
+            }
+        });
+        return new Usable(barcodes, List.copyOf(leftOut));
+    }
+}

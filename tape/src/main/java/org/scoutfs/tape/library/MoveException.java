@@ -1,0 +1,17 @@
+package org.scoutfs.tape.library;
+
+import java.io.IOException;
+import org.scoutfs.tape.device.TapeException;
+
+/** The changer works, but a cartridge cannot go where it should. */
+final class MoveException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    MoveException(String message) {
+        super(message);
+    }
+
+    MoveException(TapeException cause) {
+        super(cause.getMessage(), cause);
+    }
+}

@@ -1,0 +1,222 @@
+package org.scoutfs.tape.library;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.tape.device.Changer;
+import org.scoutfs.tape.device.Element;
+import org.scoutfs.tape.device.Identity;
+import org.scoutfs.tape.device.TapeAlert;
+import org.scoutfs.tape.device.TapeException;
+
+/** The changer, for one thread at a time. It keeps the inventory, and reads it anew after each move. */
+final class Picker {
+    private static final long WANTED_AGE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_AGE_NANOS = Duration.ofMinutes(15).toNanos();
+
+    record Move(Element from, Element to) {}
+
+    interface Plan {
+        /** Null if nothing is left to do. */
+        @Nullable
+        Move next(Inventory inventory) throws IOException;
+    }
+
+    private final String id;
+    private final Devices devices;
+    private final Bays bays;
+    private boolean taken;
+
+    private @Nullable OpenDevice device;
+    private @Nullable Inventory inventory;
+    private long readNanos;
+
+    Picker(String id, Devices devices, Bays bays) {
+        this.id = id;
+        this.devices = devices;
+        this.bays = bays;
+    }
+
+    /** Also looks for drives that have come. */
+    Inventory refresh(boolean reread, BooleanSupplier cancel) throws IOException {
+        takeTurn(cancel);
+        try {
+            if (reread) {
+                inventory = null;
+            }
+            Inventory now = current(cancel);
+            if (bays.all.size() < now.of(Element.Type.DRIVE).size()) {
+                publish(now, findDrives(now));
+            }
+            return now;
+        } finally {
+            endTurn();
+        }
+    }
+
+    /** Moves until the plan has nothing left. What a move has done is never assumed, whatever its answer. */
+    void move(Plan plan, BooleanSupplier cancel) throws IOException {
+        takeTurn(cancel);
+        try {
+            TapeException failure = null;
+            for (int attempt = 0; ; attempt++) {
+                Move move = plan.next(current(cancel));
+                if (move == null) {
+                    return;
+                }
+                if (failure != null && (attempt == Health.ATTEMPTS || !isWorthRepeating(failure))) {
+                    throw new MoveException(failure);
+                }
+                if (attempt == Health.ATTEMPTS) {
+                    throw new IOException(id + " reports moves that its inventory does not show; check its panel");
+                }
+                failure = tryMove(move);
+            }
+        } finally {
+            endTurn();
+        }
+    }
+
+    private static boolean isWorthRepeating(TapeException e) {
+        return switch (e.kind()) {
+            case SOURCE_EMPTY, DESTINATION_FULL, NOT_READY -> true;
+            default -> Health.isTransient(e);
+        };
+    }
+
+    private @Nullable TapeException tryMove(Move move) throws IOException {
+        inventory = null;
+        OpenDevice open = open();
+        try {
+            new Changer(open, bays.clock).move(move.from.address(), move.to.address());
+            return null;
+        } catch (TapeException e) {
+            if (Health.needsReopening(e)) {
+                open.close();
+            }
+            return e;
+        }
+    }
+
+    private Inventory current(BooleanSupplier cancel) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return readIfStale(cancel);
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException e) {
+                inventory = null;
+                if (device != null && Health.needsReopening(e)) {
+                    device.close();
+                }
+                bays.requireGoingOn(cancel);
+                if (attempt == Health.ATTEMPTS || e instanceof TapeException tape && !Health.isTransient(tape)) {
+                    bays.change(() -> {
+                        bays.known = false;
+                        bays.problem(String.valueOf(e.getMessage()));
+                    });
+                    // Not a TapeException, which would be held against a drive.
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    private Inventory readIfStale(BooleanSupplier cancel) throws IOException {
+        OpenDevice open = open();
+        Changer changer = new Changer(open, bays.clock);
+        changer.awaitReady(cancel);
+        long maxAge = bays.wanted().isEmpty() ? MAX_AGE_NANOS : WANTED_AGE_NANOS;
+        if (!open.takeDisturbed() && inventory != null && bays.clock.nanoTime() - readNanos < maxAge) {
+            return inventory;
+        }
+        inventory = null;
+        Inventory read = new Inventory(changer.elements());
+        List<TapeAlert> alerts = changer.alerts().orElse(List.of());
+        readNanos = bays.clock.nanoTime();
+        bays.change(() -> bays.changerAlerts.add(alerts, readNanos, alert -> bays.log(id + ": TapeAlert " + alert)));
+        publish(read, bays.all.isEmpty() ? findDrives(read) : "");
+        inventory = read;
+        return read;
+    }
+
+    private OpenDevice open() throws IOException {
+        if (device == null || device.isClosed()) {
+            device = devices.open(id).device();
+        }
+        return device;
+    }
+
+    /** Returns why there is no drive at all; else nothing. */
+    private String findDrives(Inventory now) throws IOException {
+        List<Element> drives = now.of(Element.Type.DRIVE);
+        List<String> failures = new ArrayList<>();
+        while (bays.all.size() < drives.size()) {
+            Devices.Found found = devices.discover(identity -> isNewDrive(identity, drives), failures);
+            if (found == null) {
+                break;
+            }
+            Bay bay = new Bay(found, devices, bays.clock);
+            bays.change(() -> {
+                bays.all.add(bay);
+                show(now, bay);
+            });
+        }
+        if (!bays.all.isEmpty()) {
+            return "";
+        }
+        return drives.stream().allMatch(drive -> drive.identifier().isEmpty())
+                ? id + " does not report the serial numbers of its drives; turn that on at its panel"
+                : "this host has none of the drives of " + id + "; "
+                        + (failures.isEmpty() ? "check their power and cables" : String.join("; ", failures));
+    }
+
+    /** A second path to a drive is not new. */
+    private boolean isNewDrive(Identity identity, List<Element> drives) {
+        return identity.type() == Identity.Type.DRIVE
+                && Changer.elementOf(identity, drives).isPresent()
+                && bays.all.stream().noneMatch(bay -> bay.serial().equals(identity.serial()));
+    }
+
+    private void publish(Inventory now, String problem) {
+        Inventory.Usable usable = now.usable(bays.all);
+        bays.change(() -> {
+            bays.all.forEach(bay -> show(now, bay));
+            usable.leftOut().stream()
+                    .filter(text -> !bays.stock.leftOut.contains(text))
+                    .forEach(bays::log);
+            bays.stock.leftOut = usable.leftOut();
+            bays.stock.inMailSlots =
+                    now.inMailSlots().stream().map(Element::barcode).sorted().toList();
+            bays.stock.found(usable.barcodes());
+            bays.known = true;
+            bays.problem(problem);
+        });
+    }
+
+    private void show(Inventory now, Bay bay) {
+        Element element = now.elementOf(bay).orElse(null);
+        bays.holds(bay, element != null && element.full(), element == null ? "" : element.barcode());
+        if (element != null && element.cleaning()) {
+            bay.alerts.cleaned();
+        }
+    }
+
+    private void takeTurn(BooleanSupplier cancel) throws IOException {
+        bays.await(
+                () -> {
+                    boolean free = !taken;
+                    taken = true;
+                    return free;
+                },
+                cancel);
+    }
+
+    private void endTurn() {
+        bays.change(() -> taken = false);
+    }
+}

@@ -16,6 +16,13 @@ class FreshDebianIT {
     /** The script's exit status when Debian's packages cannot be reached. */
     private static final int NO_DEBIAN = 75;
 
+    /**
+     * The formatter and Error Prone must start there. Their findings depend only on the sources, which the quick tier
+     * has checked.
+     */
+    private static final String FEWER_CHECKS =
+            "MORE_MAVEN_ARGS=-Dstyle.under=style -Derrorprone.checks=-XepExcludedPaths:.+";
+
     @Test
     void demoAndTestsPass() throws Exception {
         Path root = Path.of("..").toRealPath();
@@ -24,7 +31,8 @@ class FreshDebianIT {
         Needs.that(Files.exists(root.resolve(".git")), "a git clone");
         String repository = "MAVEN_REPOSITORY=" + System.getProperty("localRepository", "");
 
-        Programs.Result result = Programs.run(2400, List.of("env", repository, root + "/.ci/fresh-debian"));
+        Programs.Result result =
+                Programs.run(2400, List.of("env", repository, FEWER_CHECKS, root + "/.ci/fresh-debian"));
 
         System.out.println(result.output());
         Needs.that(result.exitCode() != NO_DEBIAN, "a Debian mirror", result.output());

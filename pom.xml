@@ -87,6 +87,8 @@
         <!-- Integration tests and the daemons that they start live for seconds, so the second compiler costs more than it gives.
              Empty for long runs: -Dtest.short-lived= -->
         <test.short-lived>-XX:TieredStopAtLevel=1</test.short-lived>
+        <!-- The same holds for quick unit tests: without it they need a third less processor time. Slow ones, and those asked for by name, have it. -->
+        <test.jit-level>1</test.jit-level>
         <!-- For the commands and daemons that integration tests start; the tests' own JVMs have assertions on anyway.
              Empty for measurements: -Dtest.assertions= -->
         <test.assertions>-ea:org.scoutfs...</test.assertions>
@@ -360,7 +362,7 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <argLine>${test.jvm} ${argLine}</argLine>
+                        <argLine>${test.jvm} -XX:TieredStopAtLevel=${test.jit-level} ${argLine}</argLine>
                         <forkCount>${test.forks}</forkCount>
                         <reuseForks>true</reuseForks>
                         <!-- A test that hangs fails the build, with a dump of all threads among the reports. -->
@@ -475,6 +477,7 @@
                 <tier.quick>off</tier.quick>
                 <tier.slow>slow &amp; !system</tier.slow>
                 <test.forks>3</test.forks>
+                <test.jit-level>4</test.jit-level>
                 <style>skip</style>
             </properties>
         </profile>
@@ -485,6 +488,7 @@
                 <tier.quick>off</tier.quick>
                 <tier.system>system</tier.system>
                 <test.forks>3</test.forks>
+                <test.jit-level>4</test.jit-level>
                 <style>skip</style>
             </properties>
         </profile>
@@ -498,6 +502,7 @@
             </activation>
             <properties>
                 <test.unit-tags>!off</test.unit-tags>
+                <test.jit-level>4</test.jit-level>
             </properties>
         </profile>
         <profile>

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.block.MetaDevice;
 import org.scoutfs.block.QuorumBlockFile;
@@ -22,6 +23,7 @@ import org.scoutfs.server.HoldUp;
 import org.scoutfs.vfs.Vfs;
 
 /** One case for each rule of spec/cluster/fencing.md#the-watchdog, with the default timeouts. */
+@Tag("slow")
 class HalfBrokenHostTest {
     private Cluster cluster;
     private List<Cluster.Node> nodes;

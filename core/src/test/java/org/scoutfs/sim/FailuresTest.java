@@ -25,6 +25,7 @@ class FailuresTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2, 8, 14, 174, 175, 311, 1031, 1189})
+    @Tag("slow")
     void healthyHostsGoOnInTime(long seed) throws Exception {
         assertThat(findsNothing(seed).changes()).isPositive();
     }

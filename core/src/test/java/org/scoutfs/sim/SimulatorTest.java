@@ -27,6 +27,7 @@ class SimulatorTest {
 
     /** One of the two seeds has restarts only, so that no mount may be fenced. */
     @Test
+    @Tag("slow")
     void daemonsFollowOneAnother() throws Exception {
         long seed = Seeds.next("SimulatorTest");
         for (int i = 0; i < 2; i++) {
@@ -38,6 +39,7 @@ class SimulatorTest {
 
     /** With deaths of leaders and restarts of daemons. */
     @Test
+    @Tag("slow")
     void aSecureClusterDoesTheSame() throws Exception {
         long seed = Seeds.next("SimulatorTest");
         Outcome outcome =

@@ -8,6 +8,7 @@ import static org.scoutfs.format.QuotaRule.OP_INODE;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.bulk.QuotaReport;
 import org.scoutfs.bulk.QuotaRules;
@@ -31,6 +32,7 @@ import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
 /** The service and the limits, on two mounts in simulated time. */
+@Tag("slow")
 class QuotaServiceTest {
     private static final SimpleCredentials ALICE = SimpleCredentials.user(4711, 100, Set.of(101), 0);
     private static final SimpleCredentials BOB = SimpleCredentials.user(4712, 102, Set.of(), 0);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.QuotaSum;
@@ -32,6 +33,7 @@ import org.scoutfs.vfs.Vfs;
  * Two mounts change files at random, and each has a service. Files also change between a service's reading and its
  * writing, and services are killed between any two marks. In the end the sums are those of a walk.
  */
+@Tag("slow")
 class RandomSumsTest {
     private static final int ROUNDS = 40;
 

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
@@ -41,6 +42,7 @@ import org.scoutfs.host.Simulation;
 import org.scoutfs.libc.NameText;
 
 /** What an agent does by rules, pins, requests and the flags of versitygw, in simulated time. */
+@Tag("slow")
 class RulesInAgentTest {
     private static final int BLOCK = 4096;
     private static final ReleasePolicy AT_ONCE = new ReleasePolicy(0, 101, 101, 0);

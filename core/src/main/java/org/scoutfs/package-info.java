@@ -13,7 +13,7 @@
  *      filelock            the locks that programs take on files
  *   6  client              connection to the current server
  *   5  server              the leader's services
- *      image repair        copies of metadata; mending volumes at rest
+ *      image repair        copies of metadata; repairing volumes at rest
  *   4  quorum net check    election; framed connections; invariants of a volume at rest
  *   3  alloc srch          free space; srch files
  *   2  btree               trees on blocks

@@ -26,7 +26,7 @@ import org.scoutfs.format.SuperBlock;
  * matter which release leads.
  */
 public final class SpaceDamage {
-    /** A volume that changes so often between two looks is none that stands still. */
+    /** A volume that changes so often between two polls is none that stands still. */
     private static final int ATTEMPTS = 3;
 
     /** More than a list ever has: a damaged one may lead back to itself. */

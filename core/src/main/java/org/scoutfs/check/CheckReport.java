@@ -13,8 +13,8 @@ public final class CheckReport {
     private static final int KEPT = 10_000;
 
     /**
-     * More than sentences, which people read: to mend those that did not fit, all has to be read again. They take less
-     * than 100 bytes each.
+     * More than sentences, which people read: to repair those that did not fit, all has to be read again. They take
+     * less than 100 bytes each.
      */
     private static final int DAMAGES_KEPT = 200_000;
 
@@ -30,7 +30,7 @@ public final class CheckReport {
     /** Of the problems, those in structures that can be made anew. */
     private long renewableProblems;
 
-    /** Of the problems, those that are mendable on their own. */
+    /** Of the problems, those that are repairable on their own. */
     private long countedDamages;
 
     private boolean contested;
@@ -96,7 +96,7 @@ public final class CheckReport {
 
     /**
      * Looks at a structure that can be made anew from the rest of the volume, if anything is wrong with it that cannot
-     * be mended on its own.
+     * be repaired on its own.
      *
      * @param damage what is wrong then
      */

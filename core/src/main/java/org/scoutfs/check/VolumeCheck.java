@@ -95,7 +95,7 @@ public final class VolumeCheck {
         }
     }
 
-    /** Last, so that it does not count as damage of structures, which would keep a repair from mending others. */
+    /** Last, so that it does not count as damage of structures, which would keep others from being repaired. */
     private void secret(SuperBlock superBlock) {
         SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());
         if (!copies.areSound()) {

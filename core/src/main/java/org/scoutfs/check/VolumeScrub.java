@@ -59,7 +59,7 @@ public final class VolumeScrub implements AutoCloseable {
     /** How often a piece may change while it is read before it is left alone. */
     private static final int ATTEMPTS = 1000;
 
-    /** Fixed blocks are written while they are read. What is still wrong after so many looks is wrong. */
+    /** Fixed blocks are written while they are read. What is still wrong after so many polls is wrong. */
     private static final int POLLS = 10;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

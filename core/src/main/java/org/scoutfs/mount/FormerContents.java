@@ -92,7 +92,7 @@ public final class FormerContents {
         }
     }
 
-    /** Writing may mend what cannot be read. */
+    /** Writing may repair what cannot be read. */
     private boolean isReadable(long offset, MemorySegment into) {
         try {
             device.read(offset, into);

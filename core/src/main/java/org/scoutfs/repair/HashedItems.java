@@ -13,7 +13,7 @@ import org.scoutfs.format.XattrHeader;
 import org.scoutfs.libc.NameText;
 
 /**
- * Mends items whose keys have a hash of what they hold, and do not agree with it. If one byte was damaged, the hash
+ * Repairs items whose keys have a hash of what they hold, and do not agree with it. If one byte was damaged, the hash
  * says which: either it differs itself in one byte only, or a value that differs in one byte has it. With more damage
  * nothing is changed.
  */
@@ -47,7 +47,7 @@ final class HashedItems {
     }
 
     /**
-     * Mends an attribute.
+     * Repairs an attribute.
      *
      * @param first of its part 0
      */

@@ -18,7 +18,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
 /**
- * What can be mended in a volume that nobody has mounted, carried out in memory and checked. {@link #apply} makes the
+ * What can be repaired in a volume that nobody has mounted, carried out in memory and checked. {@link #apply} makes the
  * volume so.
  */
 public final class RepairPlan {
@@ -144,14 +144,14 @@ public final class RepairPlan {
                 : VolumeCheck.run(host, meta, data, limits, progress);
     }
 
-    /** A sentence for each thing that is mended. */
+    /** A sentence for each thing that is repaired. */
     public List<String> repairs() {
         List<String> all = new ArrayList<>(renewed);
         all.addAll(repairs.sentences());
         return List.copyOf(all);
     }
 
-    /** A sentence for each thing that was tried and is not mended all the same, with what the check says of it. */
+    /** A sentence for each thing that was tried and is not repaired all the same, with what the check says of it. */
     public List<String> ineffective() {
         return repairs.ineffective();
     }
@@ -161,7 +161,7 @@ public final class RepairPlan {
         return left;
     }
 
-    /** Why not all was mended that could be; empty if nothing stood in the way. */
+    /** Why not all was repaired that could be; empty if nothing stood in the way. */
     public String obstacle() {
         return obstacle;
     }
@@ -171,7 +171,7 @@ public final class RepairPlan {
         return markFailure;
     }
 
-    /** Whether another plan, made after this one was applied, would mend more. */
+    /** Whether another plan, made after this one was applied, would repair more. */
     public boolean hasMore() {
         return more;
     }

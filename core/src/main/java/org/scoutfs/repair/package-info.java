@@ -1,10 +1,10 @@
 /**
- * Mends volumes that nobody has mounted, on floor 5: what follows from something else that is whole, and nothing that
+ * Repairs volumes that nobody has mounted, on floor 5: what follows from something else that is whole, and nothing that
  * would need a guess.
  *
  * <p>{@link org.scoutfs.repair.RepairPlan} lets {@link org.scoutfs.check.VolumeCheck} say what is wrong, and
  * {@link org.scoutfs.repair.Repairer} put it right in an {@link org.scoutfs.repair.OverlayDevice}, which keeps all
- * changes in memory. Then it checks the result, and goes on until nothing is left that it can mend. So a plan is no
+ * changes in memory. Then it checks the result, and goes on until nothing is left that it can repair. So a plan is no
  * forecast: it has been carried out, and what it leaves is known.
  *
  * <p><b>Free space</b> follows from what is used. {@link org.scoutfs.repair.SpaceRenewal} empties damaged records of it

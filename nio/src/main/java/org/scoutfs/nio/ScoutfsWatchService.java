@@ -21,7 +21,7 @@ import org.scoutfs.vfs.HeldEntry;
 
 /**
  * Watches directories by looking at them again and again: so it sees what other mounts change too. The pause between
- * two looks grows with the time that one takes, so that large directories do not keep a processor busy.
+ * two polls grows with the time that one takes, so that large directories do not keep a processor busy.
  */
 final class ScoutfsWatchService implements WatchService, Closeable {
     private static final Set<WatchEvent.Kind<?>> KINDS = Set.of(

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one look has found. One thread. */
+/** What one poll has found. One thread. */
 final class Samples {
     /** @param ending of the metric's name; only parts of a histogram have one here */
     record Sample(String ending, Labels labels, String value) {}

@@ -15,7 +15,7 @@ final class History {
     static final int STEPS = 120;
     static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Of a longer time without a look nobody knows when within it something was done. */
+    /** Of a longer time without a poll nobody knows when within it something was done. */
     private static final long GAP_NANOS = 2 * STEP_NANOS;
 
     /** What counts up in a mount. */
@@ -48,7 +48,7 @@ final class History {
         Arrays.setAll(steps, i -> new Step());
     }
 
-    /** Adds what these mounts of the volume did since the last look; {@code nanos} never goes back. */
+    /** Adds what these mounts of the volume did since the last poll; {@code nanos} never goes back. */
     void add(long nanos, List<MountFacts> mounts) {
         Map<String, Map<Flow, Double>> now = new HashMap<>();
         Map<Flow, Double> done = new EnumMap<>(Flow.class);

@@ -14,7 +14,7 @@ import org.scoutfs.app.facts.Problem;
 
 /**
  * A line when a problem begins, with what to do, and one when it has ended: {@code [YYYY-MM-DD HH:MM:SS] text}. Both
- * need two looks in a row that say so, as a mount that is just being unmounted may not answer. One thread.
+ * need two polls in a row that say so, as a mount that is just being unmounted may not answer. One thread.
  */
 final class ProblemLog {
     private static final DateTimeFormatter TIME =
@@ -31,7 +31,7 @@ final class ProblemLog {
         this.to = to;
     }
 
-    /** @param problems of one look */
+    /** @param problems of one poll */
     void update(List<Problem> problems) {
         Set<Key> now = new HashSet<>();
         for (Problem problem : problems) {

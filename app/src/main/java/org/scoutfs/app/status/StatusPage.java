@@ -21,7 +21,7 @@ import org.scoutfs.app.status.Overview.Space;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.error.Counted;
 
-/** A look as one page of HTML that needs nothing else: style and script are in it. */
+/** A snapshot as one page of HTML that needs nothing else: style and script are in it. */
 final class StatusPage {
     private static final String STYLE = resource("status.css");
     private static final String SCRIPT = resource("status.js");

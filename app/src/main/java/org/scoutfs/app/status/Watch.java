@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Looks every five seconds on a thread of its own until it is closed, and keeps the last look for all who ask. */
+/** Polls every five seconds on a thread of its own until it is closed, and keeps the last poll for all who ask. */
 public final class Watch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Watch.class.getName());
     private static final int PAUSE_SECONDS = 5;
@@ -22,7 +22,7 @@ public final class Watch implements AutoCloseable {
     private final Thread thread;
     private volatile Snapshot last = new Snapshot(new Overview("", 0, List.of(), List.of(), List.of()), Map.of());
 
-    /** One look, with the rates of the last hour by volume. It is served without a login. */
+    /** One poll, with the rates of the last hour by volume. It is served without a login. */
     record Snapshot(Overview overview, Map<String, Map<History.Flow, List<Double>>> rates) {}
 
     /** Begins to look, and tells {@code log} when problems begin and end. */

@@ -5,7 +5,7 @@
  * <p>{@link org.scoutfs.app.status.Observer} looks once and gives an {@link org.scoutfs.app.status.Overview}.
  * {@link org.scoutfs.app.status.Watch} looks every five seconds, keeps an hour of throughput
  * ({@link org.scoutfs.app.status.History}) and logs when a problem begins and ends.
- * {@link org.scoutfs.app.status.StatusSite} answers browsers with the last look: however many ask, mounts are asked
+ * {@link org.scoutfs.app.status.StatusSite} answers browsers with the last poll: however many ask, mounts are asked
  * once. Whatever users can name reaches a page as a text of {@link org.scoutfs.app.status.Html}.
  */
 @NullMarked

@@ -6,7 +6,7 @@ import java.util.List;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.host.WaitCause;
 
-/** What a mount did between two looks. */
+/** What a mount did between two polls. */
 final class Period {
     /** Of one kind. 99 of 100 took {@code within} nanoseconds; MAX_VALUE if that is beyond all bounds. */
     record Operations(String name, long count, long nanos, long within) {}
@@ -21,7 +21,7 @@ final class Period {
     private final Activity now;
     private final long nanos;
 
-    /** @param nanos between the two looks */
+    /** @param nanos between the two polls */
     Period(MountFacts before, MountFacts after, long nanos) {
         this.before = before;
         this.after = after;

@@ -163,7 +163,7 @@ public final class TopCommand extends WatchCommand {
         return !out().checkError();
     }
 
-    /** Until the next look is due. @return false: it is to end */
+    /** Until the next poll is due. @return false: it is to end */
     private boolean pause(@Nullable Terminal terminal) throws InterruptedException {
         if (terminal == null) {
             TimeUnit.SECONDS.sleep(delay);

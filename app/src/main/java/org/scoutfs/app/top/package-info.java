@@ -4,7 +4,7 @@
  * <pre>
  *   MountReader ── Activity   what a daemon says: sums since somebody began to ask, and who waits now
  *                  │
- *                Period      what a mount did between two looks
+ *                Period      what a mount did between two polls
  *                  │
  *          TopText, PeriodRow     for people, for programs
  *                  │

@@ -109,7 +109,7 @@ public final class Interrupts {
         int waiting = 1;
         do {
             pause(Math.min(WATCH_NANOS + WATCH_NANOS / CALLERS * waiting, LONGEST_WATCH_NANOS));
-            // Before the look: whoever begins to wait after it is seen by the next one or starts it.
+            // Before the poll: whoever begins to wait after it is seen by the next one or starts it.
             watching.set(false);
             waiting = poll();
         } while (waiting > 0 && watching.compareAndSet(false, true));

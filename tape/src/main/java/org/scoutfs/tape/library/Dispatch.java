@@ -31,8 +31,7 @@ final class Dispatch {
         for (Request request : queue) {
             request.waitsFor.clear();
             if (request.claims.isEmpty()
-                    && (request.goal == Goal.MOUNT_INSERTED
-                            || request.barcodes.stream().allMatch(present))) {
+                    && request.barcodes.stream().allMatch(barcode -> canGo(request, barcode, present))) {
                 serve(request);
                 keptBarcodes.addAll(request.barcodes);
             }
@@ -51,6 +50,14 @@ final class Dispatch {
         return barcode.isEmpty()
                 ? null
                 : bays.stream().filter(bay -> bay.has(barcode)).findFirst().orElse(null);
+    }
+
+    /** If not, its caller is about to end it. */
+    private boolean canGo(Request request, String barcode, Predicate<String> present) {
+        return request.goal == Goal.TAKE_OUT
+                ? present.test(barcode) && holderOf(barcode) != null
+                : (barcode.isEmpty() || present.test(barcode))
+                        && !candidates(request, barcode).isEmpty();
     }
 
     private void serve(Request request) {

@@ -1,6 +1,7 @@
 package org.scoutfs.tape.library;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,13 +37,14 @@ record Inventory(List<Element> elements) {
         return of(Element.Type.MAIL_SLOT).stream().filter(Element::full).toList();
     }
 
-    /** Those that are not the home of a cartridge in a drive come first. */
+    /** The best first: within reach, and not the home of a cartridge that is in a drive. */
     List<Element> free(Element.Type type) {
         Set<Integer> homes =
                 of(Element.Type.DRIVE).stream().map(Element::source).collect(Collectors.toSet());
         return of(type).stream()
-                .filter(element -> !element.full() && element.accessible() && !element.abnormal())
-                .sorted((a, b) -> Boolean.compare(homes.contains(a.address()), homes.contains(b.address())))
+                .filter(element -> !element.full())
+                .sorted(Comparator.comparing((Element element) -> element.abnormal() || !element.accessible())
+                        .thenComparing(element -> homes.contains(element.address())))
                 .toList();
     }
 
@@ -90,9 +92,6 @@ record Inventory(List<Element> elements) {
             } else if (first.type() == Element.Type.DRIVE && !ours.contains(first)) {
                 leftOut.add(name + " is in a drive that this host does not have (element " + first.address()
                         + "); connect the drive, or move the cartridge to a slot");
-            } else if (first.type() == Element.Type.SLOT && !first.accessible()) {
-                leftOut.add(
-                        name + " is out of the robot's reach (element " + first.address() + "); check its magazine");
             } else {
                 barcodes.add(barcode);
             }

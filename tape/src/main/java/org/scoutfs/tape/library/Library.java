@@ -123,7 +123,7 @@ public final class Library implements AutoCloseable {
     /** To a mail slot, of which one must be free; without a robot, ejects it. Waits while the cartridge is in use. */
     public void export(String barcode, BooleanSupplier cancel) throws IOException {
         refreshUnless(isPresent(List.of(barcode)), cancel);
-        if (!bays.read(() -> bays.stock.inMailSlots.contains(barcode))) {
+        if (barcode.isEmpty() || !bays.read(() -> bays.stock.inMailSlots.contains(barcode))) {
             new Mounter(bays, loader, cancel).export(barcode);
         }
     }
@@ -150,6 +150,9 @@ public final class Library implements AutoCloseable {
     }
 
     private List<Mount> mount(List<String> barcodes, BooleanSupplier cancel) throws IOException {
+        if (barcodes.contains("")) {
+            throw new AbsentException("", "a cartridge needs a barcode; name one");
+        }
         refreshUnless(isPresent(barcodes) && bays.usable() >= barcodes.size(), cancel);
         if (bays.usable() == 1 && barcodes.size() == 2) {
             throw new IOException("this needs two tape drives, and only one is in service");

@@ -86,7 +86,7 @@ final class Robot implements Loader {
     public List<String> takeIn(boolean onlyWanted) throws IOException {
         List<String> taken = new ArrayList<>();
         for (Element mail : picker.refresh(!onlyWanted, NEVER).inMailSlots()) {
-            if (mail.accessible() && (!onlyWanted || bays.wanted().contains(mail.barcode()))) {
+            if (!onlyWanted || bays.wanted().contains(mail.barcode())) {
                 picker.move(inventory -> fromMailSlot(inventory, mail), NEVER);
                 if (!mail.barcode().isEmpty()) {
                     taken.add(mail.barcode());
@@ -114,11 +114,14 @@ final class Robot implements Loader {
                 return toSlot(inventory, hand);
             }
         }
-        Element from = inventory.shelved(barcode).orElse(null);
-        if (from == null || !bays.read(() -> bays.stock.present().contains(barcode))) {
+        if (!bays.read(() -> bays.stock.present().contains(barcode))) {
             throw bays.read(() -> bays.stock.absent(barcode));
         }
-        return new Move(from, drive);
+        return new Move(
+                inventory
+                        .shelved(barcode)
+                        .orElseThrow(() -> new MoveException("cartridge " + barcode + " is in another drive")),
+                drive);
     }
 
     private static @Nullable Move toSlot(Inventory inventory, Element holder) throws IOException {

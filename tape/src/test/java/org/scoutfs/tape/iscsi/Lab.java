@@ -25,8 +25,8 @@ import org.scoutfs.testing.Needs;
 final class Lab {
     static final String TARGET = "iqn.2026-01.test:library";
 
-    private static final int CLONE_NEWNET = 0x4000_0000;
-    private static final int PORT = 3260;
+    static final int CLONE_NEWNET = 0x4000_0000;
+    static final int PORT = 3260;
 
     private final Path dir;
     private final ExecutorService inside = Executors.newSingleThreadExecutor();

@@ -7,7 +7,7 @@ import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.scsi.Sense;
 import org.scoutfs.testing.Needs;
 
-/** A library of tgt: drives 1 and 2, mail slot 50, slots 100 to 105. What tgt gets wrong is corrected here. */
+/** A library of tgt: drives 1 and 2, mail slot 50, slots from 100 on. What tgt gets wrong is corrected here. */
 final class Tgt implements ScsiDevice {
     static final int CHANGER = 3;
 
@@ -26,11 +26,20 @@ final class Tgt implements ScsiDevice {
 
     /** Slots 100 and 101 have cartridges of 500 MiB, 102 one of 2 MiB, and 103 a cleaning cartridge. */
     static Process start(Lab lab) throws Exception {
+        return start(lab, "new T00001L9 500 data; new T00002L9 500 data; new T00003L9 2 data; new CLN001L1 1 clean", 6);
+    }
+
+    /** @param cartridges shell commands {@code new BARCODE MEBIBYTES TYPE}, in the order of the slots */
+    static Process start(Lab lab, String cartridges, int slots) throws Exception {
         Needs.programs("tgtd", "tgtadm", "tgtimg");
         Process server = lab.serve("tgtd -f --iscsi portal=127.0.0.1:3260");
         lab.run("""
-            new() { tgtimg --op new --device-type tape --barcode $1 --size $2 --type $3 --file $1 --thin-provisioning; }
-            new T00001L9 500 data; new T00002L9 500 data; new T00003L9 2 data; new CLN001L1 1 clean
+            new() {
+                tgtimg --op new --device-type tape --barcode $1 --size $2 --type $3 --file $1 --thin-provisioning
+                barcodes="$barcodes $1"
+            }
+            barcodes=
+            %s
             head -c 1024 /dev/zero >smc
             until tgtadm --mode system --op show; do sleep 0.05; done
             t() { tgtadm --lld iscsi --tid 1 --mode "$@"; }
@@ -41,19 +50,19 @@ final class Tgt implements ScsiDevice {
             set_ 3 element_type=1,start_address=10,quantity=1
             set_ 3 element_type=4,start_address=1,quantity=2
             set_ 3 element_type=3,start_address=50,quantity=1
-            set_ 3 element_type=2,start_address=100,quantity=6
+            set_ 3 element_type=2,start_address=100,quantity=%d
             for n in 1 2; do
                 t logicalunit --op new --lun $n --device-type tape
                 set_ $n online=0,scsi_sn=D$n
                 set_ 3 element_type=4,address=$n,tid=1,lun=$n
             done
             n=100
-            for barcode in T0* CLN*; do
+            for barcode in $barcodes; do
                 set_ 3 element_type=2,address=$n,barcode=$barcode,sides=1
                 n=$((n + 1))
             done
             t target --op bind -I 127.0.0.1
-            """.formatted(Lab.TARGET));
+            """.formatted(cartridges, Lab.TARGET, slots));
         return server;
     }
 

@@ -1,6 +1,7 @@
 package org.scoutfs.tape.iscsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.scoutfs.tape.device.Failing.assertFails;
 
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.host.SystemHost;
+import org.scoutfs.tape.cartridge.Cartridge;
+import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.device.Changer;
 import org.scoutfs.tape.device.DeviceStatus;
 import org.scoutfs.tape.device.DeviceStatus.State;
@@ -27,6 +30,8 @@ import org.scoutfs.tape.device.Drive.Written;
 import org.scoutfs.tape.device.Element;
 import org.scoutfs.tape.device.Identity;
 import org.scoutfs.tape.device.TapeException.Kind;
+import org.scoutfs.tape.library.Library;
+import org.scoutfs.tape.library.Mount;
 import org.scoutfs.tape.selftest.Selftest;
 import org.scoutfs.tape.selftest.Stop;
 
@@ -167,6 +172,38 @@ class TgtTest {
                 .containsExactly(State.FAILED, State.EMPTY, State.READY, State.READY);
         assertThat(devices.getFirst().problem()).isEqualTo("lun0 is neither a tape drive nor a changer");
         assertThat(devices.getLast().elements()).hasSize(10);
+    }
+
+    @Test
+    void aLibraryLoadsByBarcodeAndTheNextFindsWhatItLeftInDrives(@TempDir Path locks) throws IOException {
+        TgtBus bus = new TgtBus(server.pid(), locks);
+        String id = Library.find(bus, null);
+        List<String> log = new ArrayList<>();
+        try (Library library = Library.open(bus, id, host, log::add)) {
+            assertThat(library.drives()).isEqualTo(2);
+            assertThat(library.barcodes()).containsExactly("T00001L9", "T00002L9", "T00003L9");
+            for (String barcode : library.barcodes()) {
+                try (Mount mount = library.mount(barcode, () -> false)) {
+                    Cartridge.label(mount.drive(), Label.create(host, "store", barcode, BLOCK_BYTES));
+                }
+            }
+            assertThatThrownBy(() -> Library.find(bus, null)).hasMessageContaining("in use");
+        }
+        try (Library library = Library.open(bus, id, host, log::add)) {
+            for (Mount mount : library.mountBoth("T00001L9", "T00003L9", () -> false)) {
+                assertThat(Cartridge.open(mount.drive(), "store").label().barcode())
+                        .isEqualTo(mount.barcode());
+                mount.close();
+            }
+            assertThat(library.state().loads()).isOne();
+            library.export("T00003L9", () -> false);
+            assertThat(library.state().inMailSlots()).containsExactly("T00003L9");
+            assertThat(library.importAll()).containsExactly("T00003L9");
+        }
+        assertThat(log).containsExactly("cartridge T00003L9 is imported");
+        try (Library alone = Library.open(bus, Library.find(bus, "lun2"), host, log::add)) {
+            assertThat(alone.barcodes()).containsExactly("T00001L9");
+        }
     }
 
     private Drive drive(int lun) throws IOException {

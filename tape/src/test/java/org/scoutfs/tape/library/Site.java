@@ -116,6 +116,8 @@ final class Site {
 
     void close() throws Exception {
         simulation.run(library::close);
+        // for a command in flight
+        simulation.advance(Duration.ofMinutes(5).toNanos());
         simulation.close();
     }
 

@@ -32,9 +32,9 @@ class AppFloorsTest {
             "cli.value cli.system",
             "cli.command",
             "cli.log cli.output cli.progress archive.storage",
-            "cli.ioctl archive.storage.s3",
+            "cli.ioctl archive.storage.s3 archive.cartridges",
             "cli.mounts archive.store app.man app.offline app.print",
-            "app.control app.mounted archive.catalog",
+            "app.control app.mounted archive.catalog archive.tape",
             "app.mount archive.volume",
             "archive.record archive.ask archive.report",
             "archive.rules",
@@ -88,10 +88,10 @@ class AppFloorsTest {
 
     /** Help and completion load the classes of all commands. */
     @Test
-    void onlyRunningATapeCommandLoadsTheModuleTape() {
+    void onlyTheArchiveAndTapeCommandsLoadTheModuleTape() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("org.scoutfs.tape..", "org.scoutfs.app.tape")
+                .resideOutsideOfPackages("org.scoutfs.tape..", "org.scoutfs.archive..", "org.scoutfs.app.tape")
                 .or()
                 .areAnnotatedWith("picocli.CommandLine$Command")
                 .should()

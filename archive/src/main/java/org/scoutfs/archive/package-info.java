@@ -10,6 +10,7 @@
  * verify  prune     restore  reading back; freeing the store; a state to a volume or to files
  * record  report    status   what the volume notes of its stores; failures and counts; how far it all is
  * volume  catalog   store    files by inode number; names at many moments; objects and control data
+ * tape    cartridges         writing and reading at the drives; the control data of tape stores
  * storage                    directories and buckets
  * </pre>
  *

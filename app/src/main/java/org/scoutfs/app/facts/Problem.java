@@ -223,7 +223,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         return switch (trouble) {
             case STORE -> Alert.ARCHIVE_STORE_FAILS.problem(where, reason);
             case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL.problem(where, reason);
-            case STAGING -> Alert.STAGING_FAILS.problem(where, reason);
+            case STAGING, TAPE -> Alert.STAGING_FAILS.problem(where, reason);
             case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED.problem(where, reason);
             case LOST -> Alert.ARCHIVE_LACKS_CONTENTS.problem(where, reason);
             case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED.problem(where, reason);

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -23,6 +25,7 @@ public final class Agent {
     private final Host host;
     private final AgentLog log;
     private final Opener opener;
+    private final TapeAccess tape;
     private final StopSignal signal;
 
     /** Opens the volume of a path. */
@@ -33,6 +36,13 @@ public final class Agent {
 
     /** @param host gives all threads, time and randomness: on a simulated one the agent repeats exactly */
     public Agent(List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Opener opener) {
+        this(stores, options, host, log, opener, TapeAccess.ofHost());
+    }
+
+    /** @param tape is used only for tape stores */
+    public Agent(
+            List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Opener opener, TapeAccess tape) {
+        this.tape = tape;
         this.stores = List.copyOf(stores);
         this.options = options;
         this.host = host;
@@ -96,7 +106,8 @@ public final class Agent {
 
     private boolean session(Volume volume) throws IOException, InterruptedException {
         try (volume;
-                AgentSession session = new AgentSession(volume, stores, options, host, log, signal)) {
+                Libraries libraries = new Libraries(stores, tape, host, log::info);
+                AgentSession session = new AgentSession(volume, stores, libraries, options, host, log, signal)) {
             return session.run();
         } catch (FsException e) {
             if (volume.isAlive() || options.once() || options.dryRun()) {

@@ -23,9 +23,11 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Libraries;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
@@ -63,6 +65,11 @@ final class AgentSession implements AutoCloseable {
     private final SessionThreads threads;
     private final Workers copies;
     private final RecallWork recalls;
+    private final TapeWork tape;
+
+    /** Also if the tape drives are on another host: the agent there has to release, and to serve the queue. */
+    private final boolean stageOnly;
+
     private final List<ArchiveStore> stores;
 
     /** Of the stores that this agent may archive into, by their ids: the agent with the first one releases, too. */
@@ -79,7 +86,13 @@ final class AgentSession implements AutoCloseable {
     private volatile BooleanSupplier copiesStop;
 
     AgentSession(
-            Volume volume, List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, StopSignal signal)
+            Volume volume,
+            List<ArchiveStore> stores,
+            Libraries libraries,
+            AgentOptions options,
+            Host host,
+            AgentLog log,
+            StopSignal signal)
             throws FsException {
         this.volume = volume;
         this.options = options;
@@ -96,15 +109,17 @@ final class AgentSession implements AutoCloseable {
                     .filter(store -> Ownership.isOwner(volume, store))
                     .sorted(Comparator.comparingLong(ArchiveStore::id))
                     .toList();
+            this.tape = new TapeWork(staging, stores, libraries, options, threads);
+            this.stageOnly = options.stageOnly() || drivesAreElsewhere(own, libraries);
             for (ArchiveStore store : own) {
-                if (options.stageOnly()) {
+                if (stageOnly) {
                     reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
                 } else {
                     add(store, staging, host);
                 }
             }
             this.recalls = new RecallWork(
-                    staging, own, () -> !works.isEmpty() && works.getFirst().isHeld(), options, threads);
+                    staging, own, () -> !works.isEmpty() && works.getFirst().isHeld(), tape, options, threads);
             Releaser releaser =
                     new Releaser(volume, own, recalls::isStaging, clock, log, threads::isEnding, options.dryRun());
             this.releases = new ReleaseWork(volume, own, releaser, options, clock, log, threads::isEnding);
@@ -116,6 +131,24 @@ final class AgentSession implements AutoCloseable {
         }
     }
 
+    private boolean drivesAreElsewhere(List<ArchiveStore> own, Libraries libraries) throws FsException {
+        for (ArchiveStore store : own) {
+            String other = libraries.otherHost(store);
+            if (other != null) {
+                String where = "the tape drives of " + store.location() + " are on the host " + other + ", not on "
+                        + libraries.hostName();
+                if (options.once() || own.stream().anyMatch(libraries::has)) {
+                    throw new FsException(
+                            Errno.EINVAL,
+                            where + ": one host archives into all tape stores; 'scoutfs tape attach' moves a store");
+                }
+                log.info(where + ": this agent only stages, and asks the agent there for what is on tape");
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void add(ArchiveStore store, Staging staging, Host host) {
         History history = new History(volume, store, host);
         CopyOptions copying = new CopyOptions(options.settleSeconds(), options.once(), options.copies());
@@ -123,6 +156,9 @@ final class AgentSession implements AutoCloseable {
                 volume, store, history, staging, copying, copies, clock, log, () -> copiesStop.getAsBoolean());
         StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
         CatalogWork catalog = new CatalogWork(volume, work, host, log);
+        if (store.isTape()) {
+            tape.add(work, host);
+        }
         works.add(work);
         catalogs.add(catalog);
         reports.add(new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log));
@@ -145,6 +181,7 @@ final class AgentSession implements AutoCloseable {
         }
         reports.forEach(StoreReport::keepPrivate);
         boolean lostStore = reportLostStores();
+        tape.start();
         if (options.once()) {
             return once() && !lostStore;
         }
@@ -195,7 +232,7 @@ final class AgentSession implements AutoCloseable {
     /** @return whether this agent was to archive, and its volume has no store any more */
     private boolean reportLostStores() throws FsException {
         boolean lost = false;
-        for (ArchiveStore store : works.isEmpty() && !options.stageOnly() ? stores : List.<ArchiveStore>of()) {
+        for (ArchiveStore store : works.isEmpty() && !stageOnly ? stores : List.<ArchiveStore>of()) {
             if (FormerOwners.is(volume, store)) {
                 log.problem(FormerOwners.text(options.path(), store));
                 lost = true;
@@ -302,6 +339,9 @@ final class AgentSession implements AutoCloseable {
         }
         long start = clock.nanoTime();
         BooleanSupplier late = () -> clock.nanoTime() - start >= LAST_STATE_NANOS;
+        while (tape.isWriting() && clock.nanoTime() - start < LAST_STATE_NANOS / 2) {
+            clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
+        }
         volume.sync();
         for (int i = 0; i < works.size(); i++) {
             StoreWork work = works.get(i);

@@ -43,6 +43,7 @@ final class RecallWork implements AutoCloseable {
     private final Workers requests;
     private final Stager stager;
     private final StageQueue queue;
+    private final TapeWork tape;
     private final List<ArchiveStore> own;
     private final BooleanSupplier holdsLock;
 
@@ -59,8 +60,10 @@ final class RecallWork implements AutoCloseable {
             Staging staging,
             List<ArchiveStore> own,
             BooleanSupplier holdsLock,
+            TapeWork tape,
             AgentOptions options,
             SessionThreads threads) {
+        this.tape = tape;
         this.volume = staging.volume();
         this.clock = staging.clock();
         this.log = staging.log();
@@ -73,7 +76,7 @@ final class RecallWork implements AutoCloseable {
         this.stages = threads.workers("archive-stage", options.stages());
         this.requests = threads.workers("archive-request", requestThreads);
         this.stager = new Stager(staging, stages, options.recalls());
-        this.queue = new StageQueue(staging, stager, requests, requestThreads, this::servesQueue);
+        this.queue = new StageQueue(staging, stager, requests, requestThreads, this::servesQueue, tape.order());
     }
 
     /** Whether a file is being staged just now, for a program or a request. */
@@ -93,9 +96,16 @@ final class RecallWork implements AutoCloseable {
         AtomicBoolean complete = new AtomicBoolean();
         long putOff = log.get(AgentCount.STAGES_PUT_OFF);
         threads.start("archive-queue", () -> {
-            complete.set(attempt(queue::drain, false));
+            complete.set(drain());
             drained.set(true);
             threads.wake();
+            // programs that wait for tape are served through the queue
+            while (tape.hasDrives() && !threads.isEnding()) {
+                threads.pause(QUEUE_MS);
+                if (!drain() && tape.order().size() > 0) {
+                    log.count(AgentCount.STAGES_PUT_OFF, 1);
+                }
+            }
         });
         while (!threads.isEnding()) {
             boolean over = drained.get();
@@ -108,6 +118,11 @@ final class RecallWork implements AutoCloseable {
             threads.pause(options.pollMs(), () -> drained.get() != over);
         }
         return complete.get() && log.get(AgentCount.STAGES_PUT_OFF) == putOff;
+    }
+
+    private boolean drain() throws InterruptedException {
+        boolean drained = attempt(queue::drain, false);
+        return tape.awaitRecalls() && drained;
     }
 
     private void serveWaiting() throws InterruptedException {

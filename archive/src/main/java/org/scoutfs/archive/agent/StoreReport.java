@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -64,7 +65,9 @@ final class StoreReport {
             String rest = cold()
                     + catalog.get()
                     + log.countLines()
-                    + log.troubles().lines(key -> key == store.id() || key == ~store.id());
+                    + log.troubles()
+                            .lines(key ->
+                                    key == store.id() || key == ~store.id() || key == TapeCopies.troubleKey(store));
             String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
                 store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);

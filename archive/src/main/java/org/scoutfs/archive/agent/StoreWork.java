@@ -109,6 +109,9 @@ final class StoreWork implements AutoCloseable {
     private void begin() throws FsException, IOException {
         archiver.close();
         term.incrementAndGet();
+        if (store.isTape()) {
+            store.tape().forget();
+        }
         String broken;
         try {
             broken = history.begin();

@@ -20,10 +20,12 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.tape.Libraries;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
@@ -33,7 +35,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  *
  * <p>The saved position is behind a file only when the file's record is durable, or the file is gone, is empty, has
  * changed again (and so comes again at a later place), or is listed in the position. So an end at any moment loses
- * nothing and repeats at most a minute of checks, and one pack of small files.
+ * nothing and repeats at most a minute of checks, and one pack of small files or one batch on tape.
  */
 public final class Archiver implements AutoCloseable {
     /** How long a small file waits for others that share its pack. */
@@ -45,9 +47,13 @@ public final class Archiver implements AutoCloseable {
     /** A pass begins no batch after so long: while changes keep coming, other stores need their turns. */
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int TAPE_RECORDS = 16_384;
+    private static final long TAPE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final Volume volume;
     private final ArchiveStore store;
     private final History history;
+    private final Staging staging;
     private final CopyOptions options;
     private final HostClock clock;
     private final AgentLog log;
@@ -67,6 +73,11 @@ public final class Archiver implements AutoCloseable {
     private @Nullable Cursor cursor;
 
     private boolean behind;
+
+    /** Of a tape store. */
+    private @Nullable TapeCopies tape;
+
+    private final TapePositions tapePositions = new TapePositions();
 
     /** How far this is, which is ahead of the saved position while a pack is not complete. */
     private static final class Cursor {
@@ -100,6 +111,7 @@ public final class Archiver implements AutoCloseable {
         this.volume = volume;
         this.store = store;
         this.history = history;
+        this.staging = staging;
         this.options = options;
         this.clock = clock;
         this.log = log;
@@ -121,6 +133,12 @@ public final class Archiver implements AutoCloseable {
         if (hints.isEmpty()) {
             hints.addAll(inos);
         }
+    }
+
+    /** Needed before the first pass into a tape store. The caller gives the writer a thread. */
+    public TapeCopies writeTo(Libraries libraries, Host host) {
+        tape = new TapeCopies(store, staging, files, libraries, host);
+        return tape;
     }
 
     /** For the catalog of the same store. */
@@ -145,8 +163,14 @@ public final class Archiver implements AutoCloseable {
             boolean first = true;
             do {
                 large.collect(false, this::takeLarge);
+                more = collectTape();
+                if (tape != null && tape.queued() >= TapeQueue.MAX_FILES) {
+                    more |= awaitRoomOnTape();
+                    save(at);
+                    continue;
+                }
                 archive(due());
-                more = rescan(at);
+                more |= rescan(at);
                 if (first || rules.isInRound()) {
                     archive(rules.due(options.once()).stream()
                             .filter(ino -> !pending.contains(ino))
@@ -165,6 +189,10 @@ public final class Archiver implements AutoCloseable {
             if (options.once()) {
                 archive(due());
                 large.collect(true, this::take);
+                awaitTape(at);
+            }
+            while (stop.getAsBoolean() && collectTape()) {
+                // all that is on tape gets its record
             }
             if (flush || options.once()) {
                 recordPack();
@@ -197,6 +225,7 @@ public final class Archiver implements AutoCloseable {
     @Override
     public void close() throws IOException {
         cursor = null;
+        tapePositions.clear();
         packer.close();
     }
 
@@ -251,7 +280,7 @@ public final class Archiver implements AutoCloseable {
         boolean[] complete = {true};
         // A later change of a file in the pack shows when it gets its record, and one of a large file after its copy.
         List<Long> others = new ArrayList<>(inos);
-        others.removeIf(ino -> packer.contains(ino) || large.contains(ino));
+        others.removeIf(ino -> packer.contains(ino) || large.contains(ino) || tape != null && tape.queue.contains(ino));
         Set<Long> excluded = rules.excluded(others);
         for (long ino : excluded) {
             take(ino, Result.of(Outcome.CURRENT));
@@ -271,6 +300,49 @@ public final class Archiver implements AutoCloseable {
         batches.record(packer.finish(), this::take);
     }
 
+    /** Gives files that are on tape their records. @return whether there may be more */
+    private boolean collectTape() throws FsException, IOException, InterruptedException {
+        List<TapeQueue.Done> some = tape == null ? List.of() : tape.queue.collect(TAPE_RECORDS);
+        List<Packer.Packed> written = new ArrayList<>();
+        for (TapeQueue.Done file : some) {
+            if (file.written() != null) {
+                written.add(file.written());
+            } else {
+                take(file.ino(), Objects.requireNonNull(file.result()));
+            }
+        }
+        batches.record(written, this::take);
+        return some.size() == TAPE_RECORDS;
+    }
+
+    /** @return whether the pass goes on */
+    private boolean awaitRoomOnTape() throws IOException, InterruptedException {
+        if (options.once()) {
+            Objects.requireNonNull(tape).requireProgress();
+            clock.sleep(TAPE_POLL_NANOS);
+        }
+        return options.once();
+    }
+
+    private void awaitTape(Cursor at) throws FsException, IOException, InterruptedException {
+        TapeCopies writer = tape;
+        if (writer == null) {
+            return;
+        }
+        writer.flush(true);
+        try {
+            while (writer.queued() > 0 && !stop.getAsBoolean()) {
+                if (!collectTape()) {
+                    save(at);
+                    writer.requireProgress();
+                    clock.sleep(TAPE_POLL_NANOS);
+                }
+            }
+        } finally {
+            writer.flush(false);
+        }
+    }
+
     private void takeLarge(long ino, Result result) throws IOException {
         take(ino, result);
         if (result.outcome() == Outcome.ARCHIVED || result.outcome() == Outcome.CURRENT) {
@@ -287,6 +359,7 @@ public final class Archiver implements AutoCloseable {
                 files.over(ino);
             }
             case PACKED -> packer.add(Objects.requireNonNull(result.small()));
+            case QUEUED -> Objects.requireNonNull(tape).queue.add(Objects.requireNonNull(result.queued()));
             case WAITING -> pending.retryIn(ino, result.waitNanos());
             case LARGE -> {
                 pending.retryIn(ino, 0);
@@ -322,7 +395,8 @@ public final class Archiver implements AutoCloseable {
     private void save(Cursor at) throws FsException, IOException {
         if (packer.isEmpty()) {
             StorePosition now = new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range());
-            if (!now.equals(history.position())) {
+            now = tape == null ? now : tapePositions.next(tape.queue, now);
+            if (now != null && !now.equals(history.position())) {
                 history.save(now);
             }
         }

@@ -98,6 +98,10 @@ public final class BusyNames {
     }
 
     private @Nullable CatalogInode save(Name name, long ino, CatalogInode inode) throws IOException {
+        if (store.isTape()) {
+            // it takes only batches
+            return null;
+        }
         InodeItem item = inode.item();
         try (VolumeFile file = openIncluded(name)) {
             if (file == null) {

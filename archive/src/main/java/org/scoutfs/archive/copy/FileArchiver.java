@@ -17,6 +17,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -79,7 +80,7 @@ final class FileArchiver {
 
     /** What is done with an open file. */
     @FunctionalInterface
-    private interface Step {
+    interface Step {
         Result with(VolumeFile file) throws FsException, IOException;
     }
 
@@ -89,7 +90,7 @@ final class FileArchiver {
      * @throws FsException if the volume does not answer any more
      * @throws IOException if the store does not
      */
-    private Result withFile(long ino, Volume.Access access, Step step) throws FsException, IOException {
+    Result withFile(long ino, Volume.Access access, Step step) throws FsException, IOException {
         try (VolumeFile file = volume.open(ino, access)) {
             return step.with(file);
         } catch (FsException e) {
@@ -137,7 +138,7 @@ final class FileArchiver {
         return Result.of(Outcome.WRONG_SUM);
     }
 
-    private Result failed(long ino, String why) {
+    Result failed(long ino, String why) {
         String name = volume.name(ino);
         report(ino);
         log.count(AgentCount.FILES_NOT_ARCHIVED, 1);
@@ -171,13 +172,14 @@ final class FileArchiver {
         if (verdict.waitNanos() > 0) {
             return Result.waiting(verdict.waitNanos());
         }
-        if ((state.online() + state.offline()) * VolumeFile.BLOCK + sum.hashedHoleBytes(state) > maxBytes) {
+        if (!store.isTape()
+                && (state.online() + state.offline()) * VolumeFile.BLOCK + sum.hashedHoleBytes(state) > maxBytes) {
             return Result.of(Outcome.LARGE);
         }
-        if (elsewhere) {
+        if (elsewhere && !store.isTape()) {
             return fromOtherStore(ino, file, state);
         }
-        if (offline) {
+        if (offline && !elsewhere) {
             try {
                 staging.stageNow(ino);
             } catch (IOException e) {
@@ -188,11 +190,18 @@ final class FileArchiver {
                 return interrupted();
             }
         }
+        if (store.isTape()) {
+            return Result.queued(ino, state, !verdict.overdue(), sum.isSummed(state));
+        }
         return fromVolume(ino, file, state, !verdict.overdue(), sum.isGiven());
     }
 
     /** The store that offline contents have to come from may be another one: this one goes on. */
-    private Result unavailable(long ino, IOException why) throws ColdObjectException {
+    Result unavailable(long ino, IOException why) throws FsException, IOException {
+        if (why instanceof OnTapeException) {
+            // tape is read only in the order of the queue of requests; the file is copied when it is online
+            staging.requestFromTape(ino);
+        }
         if (why instanceof ColdObjectException cold) {
             throw cold;
         }
@@ -248,7 +257,7 @@ final class FileArchiver {
         return failed(ino, "the store " + store.location() + " does not take it: " + Reason.of(why));
     }
 
-    private Result interrupted() {
+    Result interrupted() {
         if (isStopped()) {
             return Result.of(Outcome.STOPPED);
         }

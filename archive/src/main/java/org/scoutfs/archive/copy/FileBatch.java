@@ -18,6 +18,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
@@ -116,6 +117,14 @@ final class FileBatch {
                 }
             }
         }
+        if (store.isTape() && !single.isStopped()) {
+            SumCheck.of(volume, inos).forEach((ino, sum) -> {
+                FileFacts file = sum.facts();
+                if (file != null && isPlain(file) && !sum.isMarked()) {
+                    together.put(ino, queue(file, sum));
+                }
+            });
+        }
         List<Started> started = new ArrayList<>();
         for (long ino : inos) {
             Result result = together.get(ino);
@@ -126,6 +135,22 @@ final class FileBatch {
                             : CompletableFuture.completedFuture(result)));
         }
         return started;
+    }
+
+    private static boolean isPlain(FileFacts file) {
+        return file.stat().isRegular() && file.stat().size() > 0 && file.stat().offlineBlocks() == 0;
+    }
+
+    private Result queue(FileFacts file, SumCheck sum) {
+        VolumeFile.State state = VolumeFile.State.of(file);
+        ArchiveRecord record = ArchiveRecord.of(file, store);
+        if (record != null && record.covers(state)) {
+            return Result.of(Result.Outcome.CURRENT);
+        }
+        Settling.Verdict verdict = settling.decide(file.ino(), state, record != null);
+        return verdict.waitNanos() > 0
+                ? Result.waiting(verdict.waitNanos())
+                : Result.queued(file.ino(), state, !verdict.overdue(), sum.isSummed(state));
     }
 
     private Result pack(SmallFile file) {

@@ -8,13 +8,16 @@ import org.scoutfs.archive.volume.VolumeFile;
  * What became of one file.
  *
  * @param small only if it is {@link Outcome#PACKED}
+ * @param queued only if it is {@link Outcome#QUEUED}
  * @param waitNanos only if it is {@link Outcome#WAITING}
  */
-record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos) {
+record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos, TapeQueue.@Nullable Item queued) {
     enum Outcome {
         ARCHIVED,
         /** Read, and to be put into a pack. */
         PACKED,
+        /** To be written to tape, with many others. */
+        QUEUED,
         /** Nothing to do. */
         CURRENT,
         /** It has not settled. */
@@ -37,14 +40,19 @@ record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos) {
     }
 
     static Result of(Outcome outcome) {
-        return new Result(outcome, null, 0);
+        return new Result(outcome, null, 0, null);
     }
 
     static Result waiting(long nanos) {
-        return new Result(Outcome.WAITING, null, nanos);
+        return new Result(Outcome.WAITING, null, nanos, null);
     }
 
     static Result packed(long ino, VolumeFile.State state, PackWriter.Encoded object) {
-        return new Result(Outcome.PACKED, new Packer.Small(ino, state, object), 0);
+        return new Result(Outcome.PACKED, new Packer.Small(ino, state, object), 0, null);
+    }
+
+    static Result queued(long ino, VolumeFile.State state, boolean unchanged, boolean summed) {
+        long bytes = Settling.copiedBytes(state.size(), state.online() + state.offline());
+        return new Result(Outcome.QUEUED, null, 0, new TapeQueue.Item(ino, state.version(), bytes, unchanged, summed));
     }
 }

@@ -52,6 +52,12 @@ final class SumCheck {
         return checks;
     }
 
+    /** Null on a volume of format version 1. */
+    @Nullable
+    FileFacts facts() {
+        return file;
+    }
+
     /** Whether there is a sum to compare with. */
     boolean isGiven() {
         return GivenSum.isSum(given);

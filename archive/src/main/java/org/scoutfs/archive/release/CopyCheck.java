@@ -54,6 +54,7 @@ final class CopyCheck {
      */
     void requireSound(VolumeFile file, VolumeFile.State state, ArchiveStore store, ArchiveRecord record)
             throws FsException, IOException {
+        store.requireTrusted(record.place());
         if (durable(store, record.place()).cold()) {
             return;
         }

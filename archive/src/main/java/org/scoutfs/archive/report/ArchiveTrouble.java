@@ -19,7 +19,9 @@ public enum ArchiveTrouble {
     /** Files that are due are not released, for another reason than a damaged copy. */
     RELEASING,
     /** Scheduled verification has stopped, or is overdue. Found in the store. */
-    UNVERIFIED;
+    UNVERIFIED,
+    /** Files wait for a cartridge that is not in the library, or cannot be loaded. */
+    TAPE;
 
     /** Completes the reason for {@link #EXPOSED}. */
     public static String exposed(String reason) {

@@ -55,6 +55,10 @@ record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies) {
                 List.copyOf(present.isEmpty() ? earlier : present));
     }
 
+    boolean isOnlyOnTape() {
+        return !copies.isEmpty() && copies.stream().allMatch(copy -> copy.store.isTape());
+    }
+
     @Nullable
     Place placeIn(ArchiveStore store) {
         for (Copy copy : copies) {

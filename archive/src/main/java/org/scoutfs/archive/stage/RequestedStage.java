@@ -8,11 +8,13 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.FailureMark;
+import org.scoutfs.tape.cartridge.Address;
 
 /** Stages pieces of the requests in the {@link StageQueue}, and decides which failures are for good. All threads. */
 final class RequestedStage {
@@ -41,6 +43,9 @@ final class RequestedStage {
 
         /** @param problem for the log; null if that is no failure, or is reported with another file */
         record Later(@Nullable String problem) implements Result {}
+
+        /** It goes on with this cartridge. */
+        record OnTape(long store, Address address) implements Result {}
 
         record Failed(FailureMark why) implements Result {}
     }
@@ -78,6 +83,8 @@ final class RequestedStage {
             return slice(piece, piece.job);
         } catch (DamagedObjectException e) {
             return lost(file.ino(), String.valueOf(e.getMessage()));
+        } catch (OnTapeException e) {
+            return new Result.OnTape(e.store(), e.address());
         } catch (ColdObjectException e) {
             coldObjects.failed(file.objects());
             return new Result.Later(null);

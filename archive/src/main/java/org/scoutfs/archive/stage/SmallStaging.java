@@ -78,7 +78,11 @@ final class SmallStaging {
         if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum())) {
             return batch;
         }
-        Map<Long, SmallObjects.Contents> read = read(batch);
+        return stage(batch, read(batch));
+    }
+
+    /** As the other, with contents that the caller has read, by inode number. */
+    List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
         Set<Long> done = new HashSet<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,11 @@ import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.archive.store.TapeReader;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -39,6 +43,7 @@ public final class Sources {
     private final List<ArchiveStore> stores;
     private final List<StoreSpeed> speeds;
     private final boolean acceptsOlder;
+    private final TapeReader reader;
 
     /** An object, the store that it comes from, and the version of the file that it holds. */
     public record Source(StoreSpeed from, StoredObject object, long version) implements AutoCloseable {
@@ -57,6 +62,20 @@ public final class Sources {
         this.stores = List.copyOf(stores);
         this.speeds = stores.stream().map(StoreSpeed::new).toList();
         this.acceptsOlder = acceptsOlder;
+        this.reader = TapeReader.NONE;
+    }
+
+    private Sources(Sources others, TapeReader reader) {
+        this.volume = others.volume;
+        this.stores = others.stores;
+        this.speeds = others.speeds;
+        this.acceptsOlder = others.acceptsOlder;
+        this.reader = reader;
+    }
+
+    /** For the thread that has a cartridge in a drive. */
+    Sources through(TapeReader tape) {
+        return new Sources(this, tape);
     }
 
     /** Which contents the offline blocks of a file have. */
@@ -94,14 +113,18 @@ public final class Sources {
         return stores;
     }
 
-    /** All stores but some, the fastest first. */
+    /** All stores but some, the fastest first. Tape is last, unless its cartridge is loaded. */
     List<StoreSpeed> bestFirst(Set<StoreSpeed> not) {
         List<StoreSpeed> order = new ArrayList<>(speeds);
         order.removeAll(not);
         Map<StoreSpeed, Long> expected = new HashMap<>();
         order.forEach(store -> expected.put(store, store.expectedNanos()));
-        order.sort(Comparator.comparing(expected::get));
+        order.sort(Comparator.comparingInt(this::rank).thenComparing(expected::get));
         return order;
+    }
+
+    private int rank(StoreSpeed of) {
+        return !of.store().isTape() ? 0 : reader.reads(of.store().id()) ? -1 : 1;
     }
 
     /** Whether there is a store besides some. */
@@ -124,7 +147,8 @@ public final class Sources {
         for (StoreSpeed store : bestFirst(not)) {
             try {
                 Place place = find(ino, file, contents, store.store());
-                return new Source(store, store.store().open(place), place.name().version());
+                return new Source(
+                        store, store.store().open(place, reader), place.name().version());
             } catch (ColdObjectException e) {
                 cold.put(store.store(), e);
             } catch (IOException e) {
@@ -143,14 +167,25 @@ public final class Sources {
         throw why == null ? new DamagedObjectException("no store has a sound copy") : why;
     }
 
-    /** As {@link #open(long, VolumeFile, OfflineContents, Set)}, in all stores but one. */
+    /**
+     * As {@link #open(long, VolumeFile, OfflineContents, Set)}, in all stores but one.
+     *
+     * @throws OnTapeException if the best copy is on tape
+     */
     public Source openElsewhere(long ino, VolumeFile file, OfflineContents contents, ArchiveStore not)
             throws IOException, FsException {
-        return open(
+        Source source = open(
                 ino,
                 file,
                 contents,
                 speeds.stream().filter(store -> store.store() == not).collect(Collectors.toSet()));
+        ArchiveStore from = source.from().store();
+        if (from.isTape()) {
+            source.close();
+            Place place = find(ino, file, contents, from);
+            throw new OnTapeException(from.id(), place, Objects.requireNonNull(TapeObject.origin(place)));
+        }
+        return source;
     }
 
     /** A store has failed to give contents. */

@@ -12,6 +12,7 @@ import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -294,6 +295,9 @@ final class StageJob {
             throws IOException, FsException {
         try {
             return readFrom(source, file, released, part, buffer);
+        } catch (OnTapeException e) {
+            // the stores that need no cartridge were tried before
+            throw e;
         } catch (IOException e) {
             IOException why = e;
             Set<StoreSpeed> tried = new HashSet<>(Set.of(source.from()));

@@ -36,7 +36,7 @@ import org.scoutfs.host.HostClock;
  *
  * <p>Users take turns. Each has a cursor that passes through their entries again and again, a window at a time. A
  * window is staged in the order of the store. A file that cannot be staged now stays in the index for a later pass: so
- * the first pass orders all restores from cold storage.
+ * the first pass orders all restores from cold storage, and gives all that is on tape to the {@link TapeRecalls}.
  */
 public final class StageQueue {
     /** The windows of all users share so many entries. */
@@ -70,6 +70,7 @@ public final class StageQueue {
     private final int threadCount;
     private final BooleanSupplier serves;
     private final RequestedStage stage;
+    private final TapeOrder tape;
     private final Backoff<Long> retries;
     private final Map<Long, User> users = new TreeMap<>();
     private long nextLogNanos;
@@ -102,6 +103,18 @@ public final class StageQueue {
     /** @param serves whether this agent is the one to serve; asked only while the index has entries */
     public StageQueue(
             Staging staging, Stager readers, ExecutorService threads, int threadCount, BooleanSupplier serves) {
+        this(staging, readers, threads, threadCount, serves, new TapeOrder(staging.clock, _ -> false));
+    }
+
+    /** @param tape takes the files whose cartridges this agent can load */
+    public StageQueue(
+            Staging staging,
+            Stager readers,
+            ExecutorService threads,
+            int threadCount,
+            BooleanSupplier serves,
+            TapeOrder tape) {
+        this.tape = tape;
         this.staging = staging;
         this.clock = staging.clock;
         this.readers = readers;
@@ -203,7 +216,7 @@ public final class StageQueue {
     }
 
     /** @return false if the pass is over */
-    private boolean readWindow(VolumeIndexes indexes, Turn turn) throws FsException {
+    private boolean readWindow(VolumeIndexes indexes, Turn turn) throws FsException, IOException {
         User user = turn.user;
         int window = Math.clamp(ALL_ENTRIES / users.size(), MIN_WINDOW, MAX_WINDOW);
         List<Marked> entries = indexes.marked(user.cursor, window).stream()
@@ -216,7 +229,16 @@ public final class StageQueue {
         user.cursor = entries.getLast().next();
         user.seen += entries.size();
         Set<Long> due = new LinkedHashSet<>();
-        entries.stream().map(Marked::ino).filter(ino -> !retries.isPaused(ino)).forEach(due::add);
+        Set<Long> waitedFor = new HashSet<>();
+        for (Marked entry : entries) {
+            boolean program = entry.mark().low() == TapeRequests.PROGRAM;
+            if (program) {
+                waitedFor.add(entry.ino());
+            }
+            if (!tape.has(entry.ino(), program) && !retries.isPaused(entry.ino())) {
+                due.add(entry.ino());
+            }
+        }
         List<OfflineFile> files = new ArrayList<>();
         for (FileFacts facts : indexes.facts(List.copyOf(due), false, turn::unreadable)) {
             if (facts.marks(IndexMark.Kind.STAGE).isEmpty()) {
@@ -224,7 +246,10 @@ public final class StageQueue {
             }
             due.remove(facts.ino());
             if (OfflineFile.isOffline(facts)) {
-                files.add(staging.offline(facts));
+                OfflineFile file = staging.offline(facts);
+                if (!file.simple() || !file.isOnlyOnTape() || !tape.add(file, null, waitedFor.contains(file.ino()))) {
+                    files.add(file);
+                }
             } else {
                 turn.ended.add(facts.ino());
             }
@@ -319,7 +344,7 @@ public final class StageQueue {
         }
 
         /** @return the work that is left of the piece */
-        List<Piece> note(Piece piece, Result result) {
+        List<Piece> note(Piece piece, Result result) throws IOException {
             long ino = piece.files().getFirst().ino();
             switch (result) {
                 case Result.Staged(List<Piece> left) -> {
@@ -331,6 +356,13 @@ public final class StageQueue {
                     later(ino);
                     if (later.problem() != null) {
                         problems.put(ino, later.problem());
+                    }
+                }
+                case Result.OnTape next -> {
+                    if (tape.add(piece.files().getFirst(), next, false)) {
+                        release(user, List.of(ino));
+                    } else {
+                        later(ino);
                     }
                 }
                 case Result.Failed(FailureMark why) -> {

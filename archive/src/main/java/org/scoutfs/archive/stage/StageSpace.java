@@ -53,6 +53,16 @@ final class StageSpace {
         }
     }
 
+    /** How many bytes staging may take. */
+    long available() throws FsException {
+        lock.lock();
+        try {
+            return available(false);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether there is room for contents that were not asked for: many times, beyond twice the reserve. */
     boolean isAmple(long bytes) throws FsException {
         return has(AMPLE_FACTOR * bytes + volume.space().reserveBytes());

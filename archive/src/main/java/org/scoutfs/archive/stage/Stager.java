@@ -19,6 +19,7 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
@@ -222,6 +223,8 @@ public final class Stager {
         } catch (DamagedObjectException e) {
             lost(job.ino(), String.valueOf(e.getMessage()));
             fail(job.ino(), String.valueOf(e.getMessage()));
+        } catch (OnTapeException e) {
+            askForTape(recall);
         } catch (ColdObjectException e) {
             log.troubles().over(ArchiveTrouble.STAGING, job.ino());
             log.troubles().waitsForCold(job.ino(), volume.name(job.ino()));
@@ -239,6 +242,28 @@ public final class Stager {
                 jobs.remove(job.ino());
                 turns.incrementAndGet();
             }
+        }
+    }
+
+    /** The programs go on when the contents are staged, on whichever host. */
+    private void askForTape(Recall recall) {
+        long ino = recall.job.ino();
+        try {
+            VolumeIndexes indexes = staging.indexes();
+            IndexMark mark =
+                    new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(recall.uid), TapeRequests.PROGRAM);
+            if (staging.tapeRequests.request(indexes, ino, mark) && indexes != null) {
+                indexes.refresh();
+            }
+            log.troubles().over(ArchiveTrouble.STAGING, ino);
+            log.troubles().waitsForCold(ino, volume.name(ino));
+            cold.add(ino);
+            later(ino, PAUSE_NANOS);
+        } catch (IOException e) {
+            lost(ino, String.valueOf(e.getMessage()));
+            fail(ino, String.valueOf(e.getMessage()));
+        } catch (FsException e) {
+            failed(ino, e);
         }
     }
 

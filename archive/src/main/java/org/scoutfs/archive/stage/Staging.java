@@ -7,11 +7,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
+import org.scoutfs.archive.store.TapeReader;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
 /** What all staging of one process on one mount shares. All threads. */
@@ -26,7 +29,9 @@ public final class Staging {
     final SmallStaging small;
 
     /** The files that the {@link StageQueue} works on. */
-    final Set<Long> requested = ConcurrentHashMap.newKeySet();
+    final Set<Long> requested;
+
+    final TapeRequests tapeRequests;
 
     private final Sources sources;
     private volatile @Nullable VolumeIndexes indexes;
@@ -40,6 +45,23 @@ public final class Staging {
         this.log = log;
         this.stop = stop;
         this.space = new StageSpace(volume, clock);
+        this.requested = ConcurrentHashMap.newKeySet();
+        this.tapeRequests = new TapeRequests();
+        this.small = new SmallStaging(this);
+    }
+
+    /** The same, for the thread that has a cartridge in a drive. */
+    Staging(Staging others, TapeReader reader) {
+        this.volume = others.volume;
+        this.sources = others.sources.through(reader);
+        this.clock = others.clock;
+        this.log = others.log;
+        this.stop = others.stop;
+        this.space = others.space;
+        this.requested = others.requested;
+        this.tapeRequests = others.tapeRequests;
+        this.indexes = others.indexes;
+        this.indexesKnown = others.indexesKnown;
         this.small = new SmallStaging(this);
     }
 
@@ -74,7 +96,16 @@ public final class Staging {
     }
 
     /**
-     * Stages a whole file on the calling thread.
+     * Has the agent with the drives stage a file.
+     *
+     * @throws DamagedObjectException if it has given up the last such request
+     */
+    public void requestFromTape(long ino) throws IOException, FsException {
+        tapeRequests.request(indexes(), ino, new IndexMark(IndexMark.Kind.STAGE, 0, 1));
+    }
+
+    /**
+     * Stages a whole file on the calling thread. One that is on tape is requested, and is cold until it has come.
      *
      * @throws org.scoutfs.archive.storage.ObjectException if the archive does not have all of it, or not now
      * @throws FsException if the volume does not take it; ENOSPC if it does not fit; ESTALE if it is gone or changes
@@ -87,6 +118,9 @@ public final class Staging {
                 if (job.slice() != StageJob.Outcome.AGAIN) {
                     break;
                 }
+            } catch (OnTapeException e) {
+                requestFromTape(ino);
+                throw e;
             } catch (FsException e) {
                 if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > CHANGES_MAX) {
                     throw e;

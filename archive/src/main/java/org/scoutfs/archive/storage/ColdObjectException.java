@@ -1,7 +1,7 @@
 package org.scoutfs.archive.storage;
 
 /** An object is in a class of storage from which it must be restored before it can be read. */
-public final class ColdObjectException extends ObjectException {
+public class ColdObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 
     private final String name;

@@ -7,9 +7,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
@@ -28,7 +30,7 @@ public final class ArchiveStore implements AutoCloseable {
     /** All parts of an object but the last have this many bytes. */
     public static final int PART_BYTES = 4 << 20;
 
-    /** The latest version of stores. */
+    /** The latest version of stores in directories and buckets. */
     public static final int VERSION = StoreMark.CURRENT;
 
     /** In stores of version 1 and 2. Later ones add their id, so that a file can be in several. */
@@ -41,6 +43,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final String process;
     private final AtomicLong numbers = new AtomicLong();
     private final Layout layout;
+    private final @Nullable TapeData tape;
     private final MovedObjects moved;
     private final RecentUses uses;
     private final AgentStatuses statuses;
@@ -62,9 +65,14 @@ public final class ArchiveStore implements AutoCloseable {
         this.statuses = new AgentStatuses(storage, uses);
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
-        this.layout = mark.version() < StoreMark.PACKED && root != null
-                ? new FileLayout(storage, root, process, () -> raiseVersion(StoreMark.SPARSE))
-                : new PackedLayout(storage, mark.id(), this::unique, moved);
+        this.tape = mark.version() == StoreMark.TAPE ? new TapeData(storage, mark.id()) : null;
+        if (tape != null) {
+            this.layout = new TapeLayout(tape, storage.location(), mark.id());
+        } else if (mark.version() < StoreMark.PACKED && root != null) {
+            this.layout = new FileLayout(storage, root, process, () -> raiseVersion(StoreMark.SPARSE));
+        } else {
+            this.layout = new PackedLayout(storage, mark.id(), this::unique, moved);
+        }
     }
 
     /** @param process random, of this process: part of the names that it gives */
@@ -121,6 +129,16 @@ public final class ArchiveStore implements AutoCloseable {
     /** Whether the same contents may be written again under the name of an object that is there. */
     public boolean reusesNames() {
         return layout.reusesNames();
+    }
+
+    /** Whether its contents are on cartridges. */
+    public boolean isTape() {
+        return tape != null;
+    }
+
+    /** Only of a store that {@link #isTape}. */
+    public TapeData tape() {
+        return Objects.requireNonNull(tape, "no tape store");
     }
 
     /** Whether small files share objects. */
@@ -254,12 +272,17 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws IOException if the store does not answer
      */
     public StoredObject open(Place place) throws IOException {
-        return open(place, layout::open);
+        return openWith(place, layout::open);
+    }
+
+    /** As {@link #open(Place)}, with a reader for contents that are on tape. */
+    public StoredObject open(Place place, TapeReader reader) throws IOException {
+        return layout instanceof TapeLayout onTape ? openWith(place, at -> onTape.open(at, reader)) : open(place);
     }
 
     /** As {@link #open(Place)}, to compare with its checksums: those of a large object come without reading it. */
     public StoredObject openTable(Place place) throws IOException {
-        return open(place, layout::openTable);
+        return openWith(place, layout::openTable);
     }
 
     @FunctionalInterface
@@ -267,7 +290,7 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectBytes open(Place place) throws IOException;
     }
 
-    private StoredObject open(Place place, Opener opener) throws IOException {
+    private StoredObject openWith(Place place, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
             bytes = opener.open(place);
@@ -286,6 +309,15 @@ public final class ArchiveStore implements AutoCloseable {
     public ObjectStorage.Info inspect(Place place) throws IOException {
         try {
             return layout.inspect(place);
+        } catch (IOException e) {
+            throw classify(where(place), e);
+        }
+    }
+
+    /** @throws ObjectException if the medium with some contents has failed, and is not to have the only copy */
+    public void requireTrusted(Place place) throws IOException {
+        try {
+            layout.requireTrusted(place);
         } catch (IOException e) {
             throw classify(where(place), e);
         }

@@ -32,6 +32,9 @@ interface Layout {
      */
     ObjectStorage.Info inspect(Place place) throws IOException;
 
+    /** @throws org.scoutfs.archive.storage.RejectedObjectException if its medium is not to have the only copy */
+    default void requireTrusted(Place place) throws IOException {}
+
     /** The latest object with the number and version of a file, whatever its contents; null if there is none. */
     @Nullable
     Place search(long ino, long version) throws IOException;

@@ -5,6 +5,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
@@ -22,6 +23,14 @@ public record NewStore(long id, long fsid, boolean packs) {
         requireEmpty(storage);
         prepare(storage);
         mark("").write(storage);
+    }
+
+    /** With the contents of files on tape. */
+    public void create(ObjectStorage control, TapeSettings settings) throws IOException {
+        requireEmpty(control);
+        prepare(control);
+        settings.write(control);
+        new StoreMark(StoreMark.TAPE, id, fsid, List.of(), false, "").write(control);
     }
 
     /** With the contents of files in another place than the control data. */

@@ -95,7 +95,7 @@ public final class ObjectWriter implements AutoCloseable {
         written += inObject;
     }
 
-    private static byte[] number(long value) {
+    static byte[] number(long value) {
         return ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(value)

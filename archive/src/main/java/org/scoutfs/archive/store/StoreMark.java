@@ -43,6 +43,9 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
     /** As version 3; objects may have {@link MovedObjects moved}, packs are optional, contents may be elsewhere. */
     static final int CURRENT = 4;
 
+    /** Contents are on cartridges. */
+    static final int TAPE = 5;
+
     /** Of drills, mostly forgotten ones. */
     static final int MAX_READERS = 16;
 
@@ -112,7 +115,7 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
             throw new IOException(storage.location() + ": " + e.getMessage(), e);
         }
         Matcher m = LINE.matcher(text);
-        boolean known = m.matches() && Integer.parseInt(m.group(1)) <= CURRENT;
+        boolean known = m.matches() && Integer.parseInt(m.group(1)) <= TAPE;
         if (!known || m.group(2) == null) {
             throw new IOException(storage.location() + "/" + NAME
                     + " is not the mark of a store that this version knows"

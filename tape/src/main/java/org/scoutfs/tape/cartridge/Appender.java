@@ -3,6 +3,7 @@ package org.scoutfs.tape.cartridge;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
@@ -22,7 +23,9 @@ public final class Appender implements AutoCloseable {
         /** See {@link Transfer#failure}. What was begun of its last piece is void. Other files can follow. */
         SOURCE_FAILED,
         /** All so far is confirmed. Add the same transfer to an appender of the next cartridge. */
-        CARTRIDGE_FULL
+        CARTRIDGE_FULL,
+        /** As asked for. All so far is confirmed; add the same transfer again. */
+        PAUSED
     }
 
     private enum State {
@@ -73,6 +76,11 @@ public final class Appender implements AutoCloseable {
      * @throws IOException from the drive, never from the source; also at the physical end
      */
     public Added add(Transfer transfer) throws IOException {
+        return add(transfer, () -> false);
+    }
+
+    /** @param pause asked before each piece */
+    public Added add(Transfer transfer, BooleanSupplier pause) throws IOException {
         if (!transfer.waiting || (transfer.nextPiece > 0 && transfer.partBytes != limits.partBytes())) {
             throw new IllegalArgumentException("the transfer of " + transfer.file.path()
                     + " has ended, has failed, or has parts of another size; make a new one, or resume it");
@@ -80,8 +88,8 @@ public final class Appender implements AutoCloseable {
         begin();
         transfer.waiting = false;
         transfer.partBytes = limits.partBytes();
-        Added added = addPieces(transfer);
-        transfer.waiting = added == Added.CARTRIDGE_FULL;
+        Added added = addPieces(transfer, pause);
+        transfer.waiting = added == Added.CARTRIDGE_FULL || added == Added.PAUSED;
         state = State.READY;
         return added;
     }
@@ -119,7 +127,7 @@ public final class Appender implements AutoCloseable {
         state = State.UNFINISHED;
     }
 
-    private Added addPieces(Transfer transfer) throws IOException {
+    private Added addPieces(Transfer transfer, BooleanSupplier pause) throws IOException {
         while (true) {
             if (batchBytes + ring.offset() >= limits.batchBytes() || batchIndexBytes >= BATCH_INDEX_BYTES) {
                 endBatch();
@@ -128,9 +136,13 @@ public final class Appender implements AutoCloseable {
                 endBatch();
                 return Added.CARTRIDGE_FULL;
             }
+            if (pause.getAsBoolean()) {
+                endBatch();
+                return Added.PAUSED;
+            }
             Piece piece;
             try {
-                piece = Piece.plan(transfer.file, transfer.contents, transfer.nextPiece, transfer.nextOffset, limits);
+                piece = transfer.plan(limits);
             } catch (IOException e) {
                 transfer.failure = e;
                 return Added.SOURCE_FAILED;
@@ -139,7 +151,7 @@ public final class Appender implements AutoCloseable {
             if (transfer.failure != null) {
                 return Added.SOURCE_FAILED;
             }
-            if (piece.isLast()) {
+            if (transfer.endsWith(piece)) {
                 return Added.ALL;
             }
             transfer.nextPiece++;

@@ -8,4 +8,22 @@ public record Archive(Place place, String writer, WallTime written, List<Member>
     public Archive {
         members = List.copyOf(members);
     }
+
+    /** For the caller's records: a line with position and length, then the index. */
+    public String text(Label label) {
+        Header header = new Header(place.labelling(), place.fileNumber(), place.id(), writer, written);
+        return "scoutfs-place position=" + place.position() + " blocks=" + place.blocks() + "\n"
+                + new Index(header, members, 0).text(label);
+    }
+
+    /** @throws IllegalArgumentException if the {@link #text} is damaged, or that of another archive */
+    public static Archive parse(String text, long labelling, int fileNumber) {
+        int end = text.indexOf('\n') + 1;
+        Line first = new Line(text.substring(0, end).strip());
+        Index index = Index.parse(text.substring(end), labelling, fileNumber);
+        Header header = index.header();
+        Place place = new Place(
+                labelling, fileNumber, header.id(), Long.parseLong(first.bytes("position")), first.number("blocks"));
+        return new Archive(place, header.writer(), header.written(), index.members());
+    }
 }

@@ -34,6 +34,10 @@ final class ArchiveWriter {
     void add(Transfer transfer, Piece piece) throws IOException {
         ring.put(Tar.headers(piece));
         long offset = ring.offset();
+        Address origin = transfer.origin;
+        if (origin == null) {
+            transfer.origin = new Address(label.barcode(), header.labelling(), header.fileNumber(), offset);
+        }
         List<Member.Part> parts = new ArrayList<>(piece.parts().size());
         for (long part : piece.parts()) {
             if (!copyPart(transfer, piece, part)) {
@@ -52,7 +56,8 @@ final class ArchiveWriter {
                 offset,
                 piece.partBytes(),
                 voidReason == null ? parts : List.of(),
-                voidReason == null && piece.isLast() ? transfer.sums.endFile(piece.to()) : null,
+                voidReason == null && piece.isLast() ? transfer.endFile(piece.to()) : null,
+                origin,
                 voidReason)));
     }
 

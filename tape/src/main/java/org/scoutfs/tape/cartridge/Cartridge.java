@@ -132,7 +132,7 @@ public final class Cartridge {
         long offset = member.offset();
         for (Member.Part part : member.parts()) {
             long start = part.number() * member.partBytes();
-            int length = (int) Math.min(member.partBytes(), member.to() - start);
+            int length = member.bytesOf(part);
             long first = Math.max(from, start);
             long end = Math.min(to, start + length);
             if (first < end) {

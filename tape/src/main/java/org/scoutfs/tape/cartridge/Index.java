@@ -22,7 +22,7 @@ record Index(Header header, List<Member> members, long crc32c) {
 
     /** About what a member adds. */
     static long bytesFor(Piece piece) {
-        return 400
+        return 450
                 + 3L * piece.file().path().latin1().length()
                 + 100L * piece.parts().size();
     }
@@ -57,6 +57,9 @@ record Index(Header header, List<Member> members, long crc32c) {
         text.append(" parts=").append(member.parts().size());
         if (member.sha256() != null) {
             text.append(" sha256=").append(member.sha256());
+        }
+        if (member.origin() != null) {
+            text.append(" origin=").append(Line.ofText(member.origin().toString()));
         }
         if (member.voidReason() != null) {
             text.append(" void=").append(Line.ofText(member.voidReason()));
@@ -119,6 +122,7 @@ record Index(Header header, List<Member> members, long crc32c) {
                 line.smallNumber("part_bytes"),
                 parts,
                 line.textOrNull("sha256"),
+                line.has("origin") ? Address.parse(line.text("origin")) : null,
                 line.textOrNull("void"));
     }
 

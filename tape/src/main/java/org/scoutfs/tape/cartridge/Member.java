@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param offset where the first of the parts begins, in bytes from the start of the tape file
  * @param parts those that are stored, in order; all others are holes
  * @param sha256 the plain sum of the whole file; only in its last piece, and only if it was wanted
+ * @param origin where the first piece of this copy of the file was first written; null in that member itself. It joins
+ *     pieces, and stays when they are copied to other cartridges
  * @param voidReason why these are not the file's bytes; null if they are
  */
 public record Member(
@@ -22,6 +24,7 @@ public record Member(
         int partBytes,
         List<Part> parts,
         @Nullable String sha256,
+        @Nullable Address origin,
         @Nullable String voidReason) {
     static final int MAX_PART_BYTES = 4 << 20;
 
@@ -45,6 +48,15 @@ public record Member(
 
     public boolean isVoid() {
         return voidReason != null;
+    }
+
+    /** Of the parts that are stored. */
+    public long storedBytes() {
+        return parts.isEmpty() ? 0 : (parts.size() - 1L) * partBytes + bytesOf(parts.getLast());
+    }
+
+    public int bytesOf(Part part) {
+        return (int) Math.min(partBytes, to - part.number() * partBytes);
     }
 
     public boolean isLastPiece() {

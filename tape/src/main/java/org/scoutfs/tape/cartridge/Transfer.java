@@ -24,10 +24,34 @@ public final class Transfer {
     @Nullable
     IOException failure;
 
+    /** Null until the first piece is begun. */
+    @Nullable
+    Address origin;
+
+    /** The one piece that is copied; null if it is a whole file. */
+    private final @Nullable Member copied;
+
     public Transfer(SourceFile file, Contents contents) {
+        this(file, contents, null);
+    }
+
+    private Transfer(SourceFile file, Contents contents, @Nullable Member copied) {
         this.file = file;
         this.contents = contents;
-        this.sums = new FileSums(contents.wantsPlainSum());
+        this.copied = copied;
+        this.sums = new FileSums(copied == null && contents.wantsPlainSum());
+    }
+
+    /**
+     * Copies one member as it is, with the same parts.
+     *
+     * @param address where it is now
+     * @param contents gives only bytes that were compared with the sums of the member
+     */
+    public static Transfer copyOf(Member member, Address address, Contents contents) {
+        Transfer transfer = new Transfer(member.file(), contents, member);
+        transfer.origin = member.origin() == null ? address : member.origin();
+        return transfer;
     }
 
     /**
@@ -35,11 +59,13 @@ public final class Transfer {
      * is on tape already.
      *
      * @param confirmed the first pieces of the file, in order, without the last
+     * @param first where the first of them is
      * @throws IOException if the source does not have their bytes; begin the file anew
      */
-    public static Transfer resume(Contents contents, List<Member> confirmed) throws IOException {
+    public static Transfer resume(Contents contents, List<Member> confirmed, Address first) throws IOException {
         Transfer transfer = new Transfer(confirmed.getFirst().file(), contents);
         transfer.partBytes = confirmed.getFirst().partBytes();
+        transfer.origin = first;
         MemorySegment buffer = MemorySegment.ofArray(new byte[transfer.partBytes]);
         for (Member piece : confirmed) {
             if (!transfer.isContinuedBy(piece)) {
@@ -58,6 +84,28 @@ public final class Transfer {
     /** Why the source has failed, if it has. */
     public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    Piece plan(Limits limits) throws IOException {
+        return copied == null
+                ? Piece.plan(file, contents, nextPiece, nextOffset, limits)
+                : new Piece(
+                        file,
+                        copied.piece(),
+                        copied.from(),
+                        copied.to(),
+                        copied.partBytes(),
+                        copied.parts().stream().map(Member.Part::number).toList());
+    }
+
+    boolean endsWith(Piece piece) {
+        return copied != null || piece.isLast();
+    }
+
+    /** The plain sum, after the last piece; null if there is none. */
+    @Nullable
+    String endFile(long size) {
+        return copied == null ? sums.endFile(size) : copied.sha256();
     }
 
     void readFully(long offset, MemorySegment into) throws IOException {

@@ -231,8 +231,10 @@ class AppendTest {
         MadeFile file = MadeFile.of(1, "large", 50_000);
         bench.label().write(List.of(file));
         List<Member> first = bench.confirmed.getFirst().members();
-        assertThatThrownBy(() -> Transfer.resume(file, first.subList(1, 2))).hasMessageContaining("does not follow");
+        assertThatThrownBy(() -> Transfer.resume(file, first.subList(1, 2), new Address("A", 1, 1, 0)))
+                .hasMessageContaining("does not follow");
         file.bytes[20_000]++;
-        assertThatThrownBy(() -> Transfer.resume(file, first)).hasMessageContaining("part 9 of large is not what");
+        assertThatThrownBy(() -> Transfer.resume(file, first, new Address("A", 1, 1, 0)))
+                .hasMessageContaining("part 9 of large is not what");
     }
 }

@@ -160,7 +160,7 @@ final class FailingSite {
         Transfer transfer = file.transfer();
         if (!piecesOf(file.file).isEmpty()) {
             try {
-                transfer = Transfer.resume(file, piecesOf(file.file));
+                transfer = Transfer.resume(file, piecesOf(file.file), new Address("A", 1, 1, 0));
                 see("resumed");
             } catch (IOException shrunk) {
                 return Added.SOURCE_FAILED;

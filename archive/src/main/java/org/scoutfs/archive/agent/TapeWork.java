@@ -1,0 +1,134 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.scoutfs.archive.copy.TapeCopies;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.stage.TapeOrder;
+import org.scoutfs.archive.stage.TapeRecalls;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+
+/**
+ * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store, and
+ * {@code archive-recalls} has cartridges read. The devices are open only while this agent is the one to use them.
+ */
+final class TapeWork {
+    private static final long POLL_MS = 1000;
+    private static final long FAILED_MS = 10_000;
+
+    private final Staging staging;
+    private final Libraries libraries;
+    private final SessionThreads threads;
+    private final AgentLog log;
+    private final long pollMs;
+    private final TapeOrder order;
+    private final TapeRecalls recalls;
+    private final List<Writer> writers = new ArrayList<>();
+    private final boolean hasDrives;
+
+    /** How often recalls were polled, and found nothing that goes on by itself. */
+    private final AtomicLong idlePolls = new AtomicLong();
+
+    private record Writer(StoreWork work, TapeCopies copies) {}
+
+    TapeWork(
+            Staging staging,
+            List<ArchiveStore> stores,
+            Libraries libraries,
+            AgentOptions options,
+            SessionThreads threads) {
+        this.staging = staging;
+        this.libraries = libraries;
+        this.threads = threads;
+        this.log = staging.log();
+        this.pollMs = Math.min(POLL_MS, 10 * options.pollMs());
+        this.hasDrives = stores.stream().anyMatch(libraries::has);
+        this.order = new TapeOrder(staging.clock(), libraries::has);
+        this.recalls = new TapeRecalls(
+                staging, order, libraries, (name, visit) -> threads.start(name, visit::run), this::isHeld);
+    }
+
+    boolean hasDrives() {
+        return hasDrives;
+    }
+
+    TapeOrder order() {
+        return order;
+    }
+
+    /** Before {@link #start}, for each tape store that this agent may archive into. */
+    void add(StoreWork work, Host host) {
+        writers.add(new Writer(work, work.archiver().writeTo(libraries, host)));
+    }
+
+    private boolean isHeld(ArchiveStore store) {
+        return writers.stream().anyMatch(writer -> writer.work.store().id() == store.id() && writer.work.isHeld());
+    }
+
+    void start() {
+        for (Writer writer : writers) {
+            threads.start("archive-tape", () -> write(writer));
+        }
+        if (hasDrives) {
+            threads.start("archive-recalls", this::recall);
+        }
+    }
+
+    private void write(Writer writer) throws InterruptedException {
+        while (!threads.isEnding()) {
+            writer.copies.turn(() -> threads.isEnding() || !writer.work.isHeld());
+            threads.pause(pollMs);
+        }
+    }
+
+    private void recall() throws InterruptedException {
+        while (!threads.isEnding()) {
+            long pauseMs = pollMs;
+            boolean busy = false;
+            try {
+                busy = recalls.poll();
+                if (order.size() == 0 && !busy && writers.stream().noneMatch(this::mayWrite)) {
+                    libraries.release();
+                }
+            } catch (IOException | FsException e) {
+                if (!threads.isEnding() && staging.volume().isAlive()) {
+                    String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
+                    log.problem("cannot stage from tape, will try again: " + why);
+                }
+                pauseMs = FAILED_MS;
+            }
+            if (!busy) {
+                idlePolls.incrementAndGet();
+                threads.wake();
+            }
+            threads.pause(pauseMs);
+        }
+    }
+
+    private boolean mayWrite(Writer writer) {
+        return writer.work.isHeld() || writer.copies.isWriting();
+    }
+
+    /** Waits until nothing more is read without an administrator. @return whether all was staged */
+    boolean awaitRecalls() throws InterruptedException {
+        // the poll that is under way may have begun before the last file came
+        long polls = idlePolls.get() + 2;
+        if (hasDrives) {
+            threads.pause(Long.MAX_VALUE, () -> idlePolls.get() >= polls);
+        }
+        return recalls.isComplete();
+    }
+
+    /** Whether a writer has not yet confirmed what it has begun. */
+    boolean isWriting() {
+        return writers.stream().anyMatch(writer -> writer.copies.isWriting());
+    }
+}

@@ -1,0 +1,113 @@
+package org.scoutfs.archive.cartridges;
+
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.scoutfs.host.WallTime;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Place;
+
+/**
+ * What a store knows of one of its cartridges.
+ *
+ * @param last the last archive that is confirmed and recorded, or the label
+ * @param bytes of all archives
+ * @param errors of reading and writing
+ * @param verifiedSeconds when all of it was last read; 0 if never
+ * @param problem the last one; empty if there was none
+ */
+public record CartridgeRecord(
+        Label label, Place last, long bytes, State state, int errors, long verifiedSeconds, String problem) {
+    private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
+
+    /** From better to worse. */
+    public enum State {
+        OPEN,
+        /** It takes no more archives. */
+        FULL,
+        /** A read has failed. Other copies are preferred, and no file is released by a copy on it. */
+        SUSPECT,
+        /** An administrator has given it up: its copies count as damaged. */
+        LOST
+    }
+
+    /** Whether it can be part of the names of objects. */
+    public static boolean isBarcode(String text) {
+        return BARCODE.matcher(text).matches();
+    }
+
+    /** Of a cartridge that was labelled just now. */
+    public static CartridgeRecord of(Label label) {
+        return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "");
+    }
+
+    public String barcode() {
+        return label.barcode();
+    }
+
+    public boolean isEmpty() {
+        return last.fileNumber() == 0;
+    }
+
+    /** Unchanged for an archive that is not behind the last. */
+    CartridgeRecord appended(Place archive) {
+        long more = archive.blocks() * label.blockBytes();
+        return archive.fileNumber() <= last.fileNumber()
+                ? this
+                : new CartridgeRecord(label, archive, bytes + more, state, errors, verifiedSeconds, problem);
+    }
+
+    /** Never to a better state. */
+    public CartridgeRecord atLeast(State other) {
+        State worse = other.compareTo(state) > 0 ? other : state;
+        return new CartridgeRecord(label, last, bytes, worse, errors, verifiedSeconds, problem);
+    }
+
+    public CartridgeRecord failed(String why) {
+        return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why);
+    }
+
+    byte[] encode() {
+        return new Fields()
+                .with("store", label.store())
+                .with("barcode", label.barcode())
+                .with("labelling", HexFormat.of().toHexDigits(label.labelling()))
+                .with("block_bytes", label.blockBytes())
+                .with("labelled_seconds", label.labelled().seconds())
+                .with("labelled_nanos", label.labelled().nanos())
+                .with("last_file", last.fileNumber())
+                .with("last_id", HexFormat.of().toHexDigits(last.id()))
+                .with("last_position", last.position())
+                .with("last_blocks", last.blocks())
+                .with("bytes", bytes)
+                .with("state", state.name().toLowerCase(Locale.ROOT))
+                .with("errors", errors)
+                .with("verified", verifiedSeconds)
+                .with("problem", problem)
+                .encode();
+    }
+
+    /** @throws IllegalArgumentException if it is damaged */
+    static CartridgeRecord decode(byte[] bytes) {
+        Fields fields = Fields.decode(bytes);
+        Label label = new Label(
+                fields.text("store"),
+                fields.text("barcode"),
+                HexFormat.fromHexDigitsToLong(fields.text("labelling")),
+                (int) fields.number("block_bytes"),
+                new WallTime(fields.number("labelled_seconds"), (int) fields.number("labelled_nanos")));
+        return new CartridgeRecord(
+                label,
+                new Place(
+                        label.labelling(),
+                        (int) fields.number("last_file"),
+                        HexFormat.fromHexDigitsToLong(fields.text("last_id")),
+                        fields.number("last_position"),
+                        fields.number("last_blocks")),
+                fields.number("bytes"),
+                State.valueOf(fields.text("state").toUpperCase(Locale.ROOT)),
+                (int) fields.number("errors"),
+                fields.number("verified"),
+                fields.text("problem"));
+    }
+}

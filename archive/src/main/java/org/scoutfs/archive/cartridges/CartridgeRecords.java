@@ -1,0 +1,106 @@
+package org.scoutfs.archive.cartridges;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.tape.cartridge.Label;
+
+/** The records of all cartridges of a store, read once. All threads. */
+public final class CartridgeRecords {
+    private static final String PREFIX = "tape/cartridges/";
+
+    private final ObjectStorage storage;
+    private final ReentrantLock changing = new ReentrantLock();
+    private final ConcurrentSkipListMap<String, CartridgeRecord> known = new ConcurrentSkipListMap<>();
+    private final Set<String> damaged = new ConcurrentSkipListSet<>();
+    private volatile boolean complete;
+
+    CartridgeRecords(ObjectStorage storage) {
+        this.storage = storage;
+    }
+
+    /** Null if it has none, or that is damaged. */
+    public @Nullable CartridgeRecord get(String barcode) throws IOException {
+        CartridgeRecord record = known.get(barcode);
+        return record != null ? record : load(barcode);
+    }
+
+    private @Nullable CartridgeRecord load(String barcode) throws IOException {
+        changing.lock();
+        try {
+            if (!known.containsKey(barcode) && CartridgeRecord.isBarcode(barcode)) {
+                known.put(barcode, CartridgeRecord.decode(storage.get(PREFIX + barcode)));
+            }
+        } catch (NoSuchFileException e) {
+            // not of this store
+        } catch (IllegalArgumentException e) {
+            damaged.add(barcode);
+        } finally {
+            changing.unlock();
+        }
+        return known.get(barcode);
+    }
+
+    /** By barcode. */
+    public List<CartridgeRecord> all() throws IOException {
+        if (!complete) {
+            List<String> barcodes = new ArrayList<>();
+            storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
+            for (String barcode : barcodes) {
+                load(barcode);
+            }
+            // an empty listing may be that of a store that is not mounted
+            complete = !barcodes.isEmpty();
+        }
+        return List.copyOf(known.values());
+    }
+
+    /** Barcodes whose records were found damaged. Reading the whole cartridge makes its record anew. */
+    public Set<String> damaged() {
+        return new TreeSet<>(damaged);
+    }
+
+    public void put(CartridgeRecord record) throws IOException {
+        changing.lock();
+        try {
+            storage.put(PREFIX + record.barcode(), record.encode());
+            known.put(record.barcode(), record);
+            damaged.remove(record.barcode());
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Changes the record of a label, if there is one. */
+    public void change(Label label, UnaryOperator<CartridgeRecord> change) throws IOException {
+        changing.lock();
+        try {
+            CartridgeRecord before = get(label.barcode());
+            if (before != null && before.label().labelling() == label.labelling()) {
+                put(change.apply(before));
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    void forget() {
+        changing.lock();
+        try {
+            complete = false;
+            known.clear();
+            damaged.clear();
+        } finally {
+            changing.unlock();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package org.scoutfs.archive.cartridges;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Member;
+
+/**
+ * The control data of one tape store. Only the process that has the drives changes it; others call {@link #forget} to
+ * see that. All threads.
+ */
+public final class TapeData {
+    /** Of the indexes of archives, and so of what the records of files name. */
+    public static final String ARCHIVES = "tape/archives/";
+
+    /** Each takes up to some 15 MB. */
+    private static final int CACHED_INDEXES = 6;
+
+    private final ObjectStorage storage;
+    private final long storeId;
+    private final CartridgeRecords cartridges;
+    private final PieceLists lists;
+    private final Recent<String, Archive> indexes = new Recent<>(CACHED_INDEXES);
+
+    /** A large file is opened again for each slice that is staged, and has a piece in many indexes. */
+    private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
+
+    public TapeData(ObjectStorage storage, long storeId) {
+        this.storage = storage;
+        this.storeId = storeId;
+        this.cartridges = new CartridgeRecords(storage);
+        this.lists = new PieceLists(storage);
+    }
+
+    /** As labels name the store. */
+    public String store() {
+        return HexFormat.of().toHexDigits(storeId);
+    }
+
+    /** Read anew. */
+    public TapeSettings settings() throws IOException {
+        return TapeSettings.read(storage);
+    }
+
+    public CartridgeRecords cartridges() {
+        return cartridges;
+    }
+
+    /** Records an archive that is safe on a cartridge of the store. Can be repeated, and is if it was cut short. */
+    public void record(Label label, Archive archive) throws IOException {
+        String name = Address.of(label, archive.place(), 0).archive();
+        storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
+        indexes.put(name, archive);
+        lists.add(label, archive);
+        cartridges.change(label, record -> record.appended(archive.place()));
+    }
+
+    /** The archive with an address; null if its index is missing or damaged. */
+    public @Nullable Archive archive(Address address) throws IOException {
+        Archive archive = indexes.get(address.archive());
+        if (archive == null) {
+            try {
+                String text = new String(storage.get(ARCHIVES + address.archive()), US_ASCII);
+                archive = Archive.parse(text, address.labelling(), address.fileNumber());
+            } catch (NoSuchFileException | IllegalArgumentException e) {
+                return null;
+            }
+            indexes.put(address.archive(), archive);
+        }
+        return archive;
+    }
+
+    /** The cartridge with an address; null if it is unknown, or was labelled anew. */
+    public @Nullable CartridgeRecord cartridgeOf(Address address) throws IOException {
+        CartridgeRecord record = cartridges.get(address.barcode());
+        return record != null && record.label().labelling() == address.labelling() ? record : null;
+    }
+
+    /** Where a piece can be read, the best address first: the latest one, unless that is suspect. Reads no index. */
+    public List<Address> locate(Address origin, int piece) throws IOException {
+        List<Address> sound = new ArrayList<>();
+        List<Address> suspect = new ArrayList<>();
+        for (Address address : lists.of(origin, piece).reversed()) {
+            CartridgeRecord cartridge = cartridgeOf(address);
+            if (cartridge != null && cartridge.state() != CartridgeRecord.State.LOST) {
+                (cartridge.state() == CartridgeRecord.State.SUSPECT ? suspect : sound).add(address);
+            }
+        }
+        sound.addAll(suspect);
+        return sound;
+    }
+
+    /** All pieces of a copy, in order; empty if one of them is on no cartridge that the store has. */
+    public List<TapePiece> pieces(Address origin) throws IOException {
+        List<TapePiece> known = large.get(origin);
+        if (known != null && isCurrent(origin, known)) {
+            return known;
+        }
+        List<TapePiece> pieces = new ArrayList<>();
+        while (pieces.isEmpty() || !pieces.getLast().member().isLastPiece()) {
+            TapePiece next = piece(origin, pieces.size());
+            if (next == null) {
+                return List.of();
+            }
+            pieces.add(next);
+        }
+        if (pieces.size() > 1) {
+            large.put(origin, pieces);
+        }
+        return pieces;
+    }
+
+    private boolean isCurrent(Address origin, List<TapePiece> pieces) throws IOException {
+        for (TapePiece piece : pieces) {
+            if (locate(origin, piece.member().piece()).indexOf(piece.address()) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable TapePiece piece(Address origin, int number) throws IOException {
+        for (Address address : locate(origin, number)) {
+            Archive archive = archive(address);
+            Member member = archive == null ? null : memberAt(archive, address.offset());
+            if (archive != null
+                    && member != null
+                    && !member.isVoid()
+                    && member.piece() == number
+                    && origin.equals(Objects.requireNonNullElse(member.origin(), address))) {
+                return new TapePiece(address, archive.place(), member);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Member memberAt(Archive archive, long offset) {
+        List<Member> members = archive.members();
+        for (int from = 0, to = members.size(); from < to; ) {
+            int middle = (from + to) >>> 1;
+            if (members.get(middle).offset() == offset) {
+                return members.get(middle);
+            } else if (members.get(middle).offset() < offset) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return null;
+    }
+
+    /** Another process may have changed it. */
+    public void forget() {
+        cartridges.forget();
+        lists.forget();
+        indexes.clear();
+        large.clear();
+    }
+}

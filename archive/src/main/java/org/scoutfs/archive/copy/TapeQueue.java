@@ -1,0 +1,142 @@
+package org.scoutfs.archive.copy;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.host.HostClock;
+
+/**
+ * The files between the archiver and the writer of a tape store. A file is in it until the archiver has collected what
+ * became of it. All threads.
+ */
+final class TapeQueue {
+    /** Some 100 bytes each while they wait, and 500 from their confirmation until they have their records. */
+    static final int MAX_FILES = 400_000;
+
+    /** So many are a batch, however small they are. */
+    private static final int BATCH_FILES = 100_000;
+
+    /** While it has the drive, the writer goes on for so much. Less would stop and start the tape. */
+    private static final int MORE_FILES = 5000;
+
+    private final HostClock clock;
+    private final long batchBytes;
+    private final long waitNanos;
+
+    /** With the numbers of their arrival, in that order. */
+    @GuardedBy("this")
+    private final SequencedMap<Long, Long> all = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+    @GuardedBy("this")
+    private final Deque<Done> done = new ArrayDeque<>();
+
+    @GuardedBy("this")
+    private long waitingBytes;
+
+    @GuardedBy("this")
+    private long arrivals;
+
+    /**
+     * A file that has settled.
+     *
+     * @param bytes without holes
+     * @param unchanged false: it is written even if it changes meanwhile
+     * @param summed whether its holes are small enough for a plain sum
+     */
+    record Item(long ino, long version, long bytes, boolean unchanged, boolean summed) {}
+
+    /** @param written null unless it is on tape; then the result is null */
+    record Done(
+            long ino,
+            Packer.@Nullable Packed written,
+            @Nullable Result result) {}
+
+    private record Waiting(Item item, long sinceNanos) {}
+
+    TapeQueue(HostClock clock, TapeSettings settings) {
+        this.clock = clock;
+        this.batchBytes = settings.limits().batchBytes();
+        this.waitNanos = TimeUnit.SECONDS.toNanos(settings.waitSeconds());
+    }
+
+    synchronized void add(Item item) {
+        if (all.putIfAbsent(item.ino, ++arrivals) == null) {
+            waiting.add(new Waiting(item, clock.nanoTime()));
+            waitingBytes += item.bytes;
+        }
+    }
+
+    synchronized boolean contains(long ino) {
+        return all.containsKey(ino);
+    }
+
+    synchronized int size() {
+        return all.size();
+    }
+
+    synchronized long arrivals() {
+        return arrivals;
+    }
+
+    /** Whether the first so many arrivals have all left. */
+    synchronized boolean hasPassed(long count) {
+        return all.isEmpty() || all.firstEntry().getValue() > count;
+    }
+
+    /** Whether a batch is to begin. */
+    synchronized boolean isDue(boolean now) {
+        return !waiting.isEmpty()
+                && (now
+                        || waitingBytes >= batchBytes
+                        || waiting.size() >= BATCH_FILES
+                        || clock.nanoTime() - waiting.getFirst().sinceNanos >= waitNanos);
+    }
+
+    /** Whether a writer that has begun is to go on. */
+    synchronized boolean hasMore(boolean now) {
+        return isDue(now) || waitingBytes >= batchBytes / 8 + 1 || waiting.size() >= MORE_FILES;
+    }
+
+    /** The oldest ones: so many, or a few batches' worth. */
+    synchronized List<Item> take(int maxFiles) {
+        List<Item> items = new ArrayList<>();
+        for (long bytes = 0; !waiting.isEmpty() && items.size() < maxFiles && bytes / 8 < batchBytes; ) {
+            items.add(waiting.remove().item);
+            bytes += items.getLast().bytes;
+            waitingBytes -= items.getLast().bytes;
+        }
+        return items;
+    }
+
+    /** Files that were taken and not written are next, and due. */
+    synchronized void putBack(List<Item> items) {
+        for (Item item : items.reversed()) {
+            waiting.addFirst(new Waiting(item, clock.nanoTime() - waitNanos));
+            waitingBytes += item.bytes;
+        }
+    }
+
+    synchronized void done(Done file) {
+        done.add(file);
+    }
+
+    /** They leave the queue. */
+    synchronized List<Done> collect(int maxFiles) {
+        List<Done> some = new ArrayList<>();
+        while (!done.isEmpty() && some.size() < maxFiles) {
+            some.add(done.remove());
+            all.remove(some.getLast().ino);
+        }
+        return some;
+    }
+}

@@ -1,0 +1,109 @@
+package org.scoutfs.archive.tape;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.host.Host;
+import org.scoutfs.tape.library.Library;
+
+/** The libraries that one process drives. Stores in the same library share its drives. All threads. */
+public final class Libraries implements AutoCloseable {
+    private final TapeAccess access;
+    private final Host host;
+    private final Consumer<String> log;
+    private final Map<Long, TapeSettings> settings = new ConcurrentHashMap<>();
+    private final Map<Long, String> elsewhere = new TreeMap<>();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<String, Library> open = new TreeMap<>();
+    private boolean closed;
+
+    /** Reads the settings of those stores that are on tape, and touches no device. */
+    public Libraries(List<ArchiveStore> stores, TapeAccess access, Host host, Consumer<String> log) throws IOException {
+        this.access = access;
+        this.host = host;
+        this.log = log;
+        for (ArchiveStore store : stores) {
+            if (store.isTape()) {
+                TapeSettings read = store.tape().settings();
+                if (read.host().equalsIgnoreCase(access.hostName().get())) {
+                    settings.put(store.id(), read);
+                } else {
+                    elsewhere.put(store.id(), read.host());
+                }
+            }
+        }
+    }
+
+    /** Whether the drives of a store are on this host. */
+    public boolean has(ArchiveStore store) {
+        return settings.containsKey(store.id());
+    }
+
+    /** The other host that has the drives of a store; null if there is none. */
+    public @Nullable String otherHost(ArchiveStore store) {
+        return elsewhere.get(store.id());
+    }
+
+    public String hostName() {
+        return access.hostName().get();
+    }
+
+    /** Of a store that it {@link #has}. */
+    public TapeSettings settings(ArchiveStore store) {
+        return Objects.requireNonNull(settings.get(store.id()), "the drives are on another host");
+    }
+
+    /** Of a store that it {@link #has}. Devices are opened when they are used. */
+    public Library of(ArchiveStore store) throws IOException {
+        lock.lock();
+        try {
+            if (closed) {
+                throw new InterruptedIOException("the process is ending");
+            }
+            return open.computeIfAbsent(settings(store).library(), this::open);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Library open(String id) {
+        Library library = Library.open(access.bus().get(), id, host, log);
+        library.drain(settings.values().stream()
+                .filter(store -> store.library().equals(id))
+                .flatMap(store -> store.drained().stream())
+                .collect(Collectors.toSet()));
+        return library;
+    }
+
+    /** Leaves the devices to other processes, until they are asked for again. Mounts in use fail. */
+    public void release() {
+        lock.lock();
+        try {
+            open.values().forEach(Library::close);
+            open.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            release();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package org.scoutfs.archive.tape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.tape.TapeFixture.MIB;
+import static org.scoutfs.archive.tape.TapeFixture.SMALL;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.sim.Timing;
+
+/** Archiving to tape, and staging from it, by real agents. */
+class TapeStoreTest {
+    @TempDir
+    private Path directory;
+
+    private TapeFixture site(int drives) throws Exception {
+        return new TapeFixture(directory, Timing.NONE, drives);
+    }
+
+    @Test
+    void filesOfAllShapesComeBackOnAnyHost() throws Exception {
+        TapeFixture site = site(2);
+        site.run(() -> {
+            site.addStore("A", 4, 20 * MIB, SMALL);
+            long sparse = site.create("b/sparse", 10);
+            site.write(sparse, 13 * MIB, 5);
+            List<Long> files = List.of(
+                    site.create("b/one", 1),
+                    site.create("a/part", 4 * MIB),
+                    sparse,
+                    site.create("b/c/large", 41 * MIB + 7));
+            site.archive();
+            site.release(files);
+            assertThat(site.stores().getFirst().tape().pieces(site.origin(files.getLast(), 0)))
+                    .extracting(piece -> piece.address().barcode())
+                    .contains("A0", "A1");
+
+            site.start(1);
+            site.start(0);
+            for (long ino : files) {
+                assertThat(site.read(1, ino)).isEqualTo("right");
+            }
+            assertThat(site.facts(sparse).stat().onlineBlocks()).isEqualTo(2);
+            site.await("the requests end", () -> !site.hasRequests());
+            assertThat(site.lines.toString()).contains("this agent only stages").doesNotContain("cannot");
+        });
+    }
+
+    @Test
+    void membersHavePathsAndAreGroupedByDirectory() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            long first = site.create("x/2", 10);
+            site.create("y/z/1", 10);
+            site.create("x/1", 10);
+            site.archive();
+            assertThat(site.stores()
+                            .getFirst()
+                            .tape()
+                            .archive(site.origin(first, 0))
+                            .members())
+                    .filteredOn(member -> member.file().kind() == SourceFile.Kind.USER)
+                    .extracting(member -> member.file().path() + " "
+                            + Integer.toOctalString(member.file().mode()))
+                    .containsExactly("x/1 640", "x/2 640", "y/z/1 640");
+        });
+    }
+
+    @Test
+    void aFileWaitsForItsBatchAndThePositionWaitsForTheFile() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            site.start(0);
+            long ino = site.create("f", 100);
+            site.volume.sync();
+            site.pause(40);
+            assertThat(site.copies(ino)).isZero();
+            site.stopAgents();
+
+            site.start(0);
+            site.await("the copy", () -> site.copies(ino) == 1);
+        });
+    }
+
+    @Test
+    void aDamagedCartridgeIsMarkedAndTheOtherCopyIsRead() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 40 * MIB, SMALL);
+            site.addStore("B", 1, 40 * MIB, SMALL);
+            long halves = site.create("1", 8 * MIB);
+            long lost = site.create("2", MIB);
+            long online = site.create("3", MIB);
+            site.archive();
+            site.release(List.of(halves, lost));
+            damage(site, halves, 0, MIB);
+            damage(site, halves, 1, 6 * MIB);
+            damage(site, lost, 0, MIB / 2);
+            damage(site, lost, 1, MIB / 2);
+
+            site.start(0);
+            site.start(1);
+            assertThat(site.read(1, halves)).isEqualTo("right");
+            assertThat(site.read(1, lost)).isEqualTo("EIO");
+            assertThat(site.stores().getFirst().tape().cartridges().all())
+                    .extracting(CartridgeRecord::state)
+                    .containsExactly(CartridgeRecord.State.SUSPECT);
+            assertThat(site.tryRelease(online)).isNotEqualTo(Releaser.Outcome.RELEASED);
+        });
+    }
+
+    private static void damage(TapeFixture site, long ino, int store, long offset) throws Exception {
+        TapePiece piece =
+                site.stores().get(store).tape().pieces(site.origin(ino, store)).getFirst();
+        site.cartridges
+                .get(piece.address().barcode())
+                .damage(piece.archive().position() + (piece.address().offset() + offset) / (64 << 10));
+    }
+
+    @Test
+    void aCartridgeOnTheShelfIsAskedFor() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 2, 20 * MIB, SMALL);
+            long ino = site.create("f", 100);
+            site.archive();
+            site.release(List.of(ino));
+            List<ArchiveStore> stores = site.stores();
+            try (Libraries libraries = new Libraries(stores, site.access(0), site.host, site.log::info)) {
+                libraries.of(stores.getFirst()).export("A0", () -> false);
+            }
+            site.library.remove(site.cartridges.get("A0"));
+
+            site.start(0);
+            Future<String> program = site.startReading(0, ino);
+            site.pause(200);
+            assertThat(program).isNotDone();
+            assertThat(site.log.troubles().lines()).contains("/f: it waits for the cartridge A0");
+
+            site.library.insert(site.cartridges.get("A0"));
+            site.await("the read", program::isDone);
+            assertThat(program.get()).isEqualTo("right");
+            site.await(
+                    "the alert ends",
+                    () -> site.log.troubles().of(ArchiveTrouble.TAPE).isEmpty());
+        });
+    }
+
+    @Test
+    void releasedFilesMoveFromADirectoryToTapeAndOnToAnother() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addDirectoryStore("disk");
+            long sparse = site.create("sparse", 10);
+            site.write(sparse, 9 * MIB, 5);
+            List<Long> files = List.of(site.create("small", 100), sparse);
+            site.archive();
+            site.release(files);
+
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            site.archive();
+            assertThat(site.facts(sparse).stat().onlineBlocks()).isZero();
+            site.places.removeFirst();
+            site.addDirectoryStore("other");
+            site.start(0);
+            for (long ino : files) {
+                site.await("the third copy", () -> site.copies(ino) == 3);
+            }
+            site.assertRight(files);
+        });
+    }
+
+    @Test
+    void withoutRoomOnTapeTheAgentSaysWhatToDo() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 5 * MIB, SMALL);
+            long ino = site.create("f", 20 * MIB);
+            assertThatThrownBy(site::archive).hasMessageContaining("label more with 'scoutfs tape label'");
+            assertThat(site.copies(ino)).isZero();
+        });
+    }
+}

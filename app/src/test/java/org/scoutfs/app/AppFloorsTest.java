@@ -39,13 +39,14 @@ class AppFloorsTest {
             "archive.record archive.ask archive.report",
             "archive.rules",
             "archive.stage archive.release archive.review archive.prune",
+            "archive.jobs",
             "archive.copy archive.restore",
             "archive.history archive.verify archive.status",
             "archive.agent",
             "archive",
             "app.bulk app.facts app.requests app.quota",
-            "app.archive app.demo app.locks app.scrub app.status app.support app.tape app.top",
-            "app.fenced app.metrics",
+            "app.archive app.demo app.locks app.scrub app.status app.support app.top",
+            "app.fenced app.metrics app.tape",
             "app");
 
     private static final Map<String, Integer> FLOOR_OF = floorOf();

@@ -57,7 +57,7 @@ public final class ArchiveTarget {
     }
 
     @SuppressWarnings("SystemConsoleNull") // JDK 25 has none without a terminal
-    private static boolean isTerminal() {
+    static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();
     }

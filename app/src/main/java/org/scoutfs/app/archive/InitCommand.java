@@ -1,14 +1,18 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.tape.Attachment;
+import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -32,6 +36,8 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  scoutfs archive init -p /mnt/volume --store /mnt/tape"})
 public final class InitCommand extends CommandWithHelp implements Callable<Integer> {
+    private static final String ONLY_DEVICE = "auto";
+
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
@@ -48,18 +54,47 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
                     + " a cold class. The store has all else, and remembers the place with its options.")
     private @Nullable String contents;
 
+    @Option(
+            names = "--tape",
+            paramLabel = "DEVICE",
+            arity = "0..1",
+            fallbackValue = ONLY_DEVICE,
+            description = "Keep the contents of files on tape (experimental), with this changer or single drive, as"
+                    + " /dev/sgN; default: the only one. The store has all else.")
+    private @Nullable String tape;
+
+    @Mixin
+    private BatchOptions batches = new BatchOptions();
+
     @Override
     public Integer call() throws FsException {
+        if (tape != null && (packed || contents != null)) {
+            throw mistake("--tape goes with neither --packed nor --contents");
+        }
+        if (tape != null && tape.isBlank()) {
+            throw mistake("--tape takes a device such as /dev/sg4, or nothing");
+        }
+        if (tape == null && !batches.isEmpty()) {
+            throw mistake("--batch and --wait need --tape");
+        }
+        Attachment attachment = tape == null ? null : batches.with(tape.equals(ONLY_DEVICE) ? null : tape);
         if (contents != null && target.stores().names().size() > 1) {
             throw new FsException(Errno.EINVAL, "--contents is for one store: make each with a command of its own");
         }
         try (Host host = Host.system();
                 Volume volume = new MountedVolume(target.mountPath())) {
-            for (String store : target.stores().names()) {
-                make(store, host, volume);
+            List<String> stores = target.stores().names();
+            TapeSettings settings = attachment == null ? null : settings(attachment, volume);
+            for (String store : stores) {
+                make(store, settings, host, volume);
                 target.log()
                         .plain("%s is the archive store of the volume with fsid %016x"
                                 .formatted(Storages.shown(store), volume.fsid()));
+                if (settings != null) {
+                    target.log()
+                            .plain("it " + Attachment.text(settings)
+                                    + "; give it cartridges with 'scoutfs tape label'");
+                }
             }
         } catch (IOException e) {
             Errno errno = e instanceof PlaceInUseException ? Errno.EEXIST : Failures.errno(e);
@@ -68,11 +103,23 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
         return 0;
     }
 
-    private void make(String store, Host host, Volume volume) throws FsException, IOException {
+    private static TapeSettings settings(Attachment attachment, Volume volume) throws FsException, IOException {
+        if (volume.indexes() == null) {
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "a tape store needs format version 2: unmount, and run 'scoutfs change-format-version'");
+        }
+        return attachment.settings(TapeAccess.ofHost());
+    }
+
+    private void make(String store, @Nullable TapeSettings settings, Host host, Volume volume)
+            throws FsException, IOException {
         boolean packs = packed || Storages.isBucket(contents == null ? store : contents);
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
         try (ObjectStorage control = place(store, host, volume)) {
-            if (contents == null) {
+            if (settings != null) {
+                made.create(control, settings);
+            } else if (contents == null) {
                 made.create(control);
             } else {
                 try (ObjectStorage other = place(contents, host, volume)) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The stores that a command of {@code scoutfs archive} works on. */
@@ -38,7 +39,7 @@ public final class StoreOptions {
     private S3Options buckets = new S3Options();
 
     /** Whether none was named: some commands then ask the mount, as users do. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return stores.isEmpty();
     }
 
@@ -63,6 +64,23 @@ public final class StoreOptions {
         }
         requireApart(opened);
         return opened;
+    }
+
+    /** The one store that was named, which must be a tape store. */
+    public ArchiveStore openTape(Host host) throws FsException {
+        if (names().size() > 1) {
+            throw new ParameterException(spec.commandLine(), "name one store");
+        }
+        return requireTape(open(stores.getFirst(), host));
+    }
+
+    public static ArchiveStore requireTape(ArchiveStore store) throws FsException {
+        if (!store.isTape()) {
+            store.close();
+            throw new FsException(
+                    Errno.EINVAL, store.location() + " is no tape store: 'scoutfs archive init --tape' makes one");
+        }
+        return store;
     }
 
     /**

@@ -6,15 +6,23 @@ import picocli.CommandLine.Command;
 /** {@code scoutfs tape}. */
 @Command(
         name = "tape",
-        description = {"Show and test tape drives and libraries (experimental).%n", TapeCommand.EXPERIMENTAL},
+        description = {"Operate and test tape drives and libraries (experimental).%n", TapeCommand.EXPERIMENTAL},
         footer = {"", "Examples:", "  scoutfs tape status", "  scoutfs tape selftest /dev/sg3"},
-        subcommands = {StatusCommand.class, SelftestCommand.class})
+        subcommands = {
+            StatusCommand.class,
+            LabelCommand.class,
+            ImportCommand.class,
+            ExportCommand.class,
+            DrainCommand.class,
+            AttachCommand.class,
+            SelftestCommand.class
+        })
 public final class TapeCommand extends CommandWithHelp implements Runnable {
-    static final String EXPERIMENTAL =
-            "Tape is experimental: no real drive has run it, and archives cannot use tape yet.%n";
+    static final String EXPERIMENTAL = "Tape is experimental: no real drive has run it.%n";
 
     @Override
     public void run() {
-        throw mistake("name what to do: status, selftest");
+        throw mistake("name what to do: "
+                + String.join(", ", commandLine().getSubcommands().keySet()));
     }
 }

@@ -3,8 +3,11 @@ package org.scoutfs.archive.agent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.scoutfs.archive.copy.TapeCopies;
+import org.scoutfs.archive.jobs.JobRunner;
+import org.scoutfs.archive.jobs.JobSite;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.stage.TapeOrder;
@@ -17,14 +20,17 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
- * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store, and
- * {@code archive-recalls} has cartridges read. The devices are open only while this agent is the one to use them.
+ * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store,
+ * {@code archive-jobs} serves its commands, and {@code archive-recalls} has cartridges read. The devices are open only
+ * while this agent is the one to use them.
  */
 final class TapeWork {
     private static final long POLL_MS = 1000;
     private static final long FAILED_MS = 10_000;
+    private static final long JOBS_FAILED_MS = 30_000;
 
     private final Staging staging;
+    private final List<ArchiveStore> stores;
     private final Libraries libraries;
     private final SessionThreads threads;
     private final AgentLog log;
@@ -33,11 +39,12 @@ final class TapeWork {
     private final TapeRecalls recalls;
     private final List<Writer> writers = new ArrayList<>();
     private final boolean hasDrives;
+    private final boolean once;
 
     /** How often recalls were polled, and found nothing that goes on by itself. */
     private final AtomicLong idlePolls = new AtomicLong();
 
-    private record Writer(StoreWork work, TapeCopies copies) {}
+    private record Writer(StoreWork work, TapeCopies copies, JobRunner jobs) {}
 
     TapeWork(
             Staging staging,
@@ -46,10 +53,12 @@ final class TapeWork {
             AgentOptions options,
             SessionThreads threads) {
         this.staging = staging;
+        this.stores = stores;
         this.libraries = libraries;
         this.threads = threads;
         this.log = staging.log();
         this.pollMs = Math.min(POLL_MS, 10 * options.pollMs());
+        this.once = options.once();
         this.hasDrives = stores.stream().anyMatch(libraries::has);
         this.order = new TapeOrder(staging.clock(), libraries::has);
         this.recalls = new TapeRecalls(
@@ -66,7 +75,9 @@ final class TapeWork {
 
     /** Before {@link #start}, for each tape store that this agent may archive into. */
     void add(StoreWork work, Host host) {
-        writers.add(new Writer(work, work.archiver().writeTo(libraries, host)));
+        JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, log::info);
+        JobRunner jobs = new JobRunner(site, work.store(), () -> threads.isEnding() || !work.isHeld());
+        writers.add(new Writer(work, work.archiver().writeTo(libraries, host), jobs));
     }
 
     private boolean isHeld(ArchiveStore store) {
@@ -76,6 +87,9 @@ final class TapeWork {
     void start() {
         for (Writer writer : writers) {
             threads.start("archive-tape", () -> write(writer));
+            if (!once) {
+                threads.start("archive-jobs", () -> runJobs(writer));
+            }
         }
         if (hasDrives) {
             threads.start("archive-recalls", this::recall);
@@ -86,6 +100,27 @@ final class TapeWork {
         while (!threads.isEnding()) {
             writer.copies.turn(() -> threads.isEnding() || !writer.work.isHeld());
             threads.pause(pollMs);
+        }
+    }
+
+    private void runJobs(Writer writer) throws InterruptedException {
+        String reported = "";
+        while (!threads.isEnding()) {
+            try {
+                writer.jobs.poll();
+                reported = "";
+                threads.pause(pollMs);
+            } catch (IOException e) {
+                if (!Reason.of(e).equals(reported)) {
+                    reported = Reason.of(e);
+                    log.problem("cannot poll for tape jobs, will try again: " + reported);
+                }
+                threads.pause(JOBS_FAILED_MS);
+            }
+        }
+        // the session waits for this thread, and so for their last reports
+        while (!writer.jobs.isIdle()) {
+            staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
         }
     }
 
@@ -114,7 +149,7 @@ final class TapeWork {
     }
 
     private boolean mayWrite(Writer writer) {
-        return writer.work.isHeld() || writer.copies.isWriting();
+        return writer.work.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle();
     }
 
     /** Waits until nothing more is read without an administrator. @return whether all was staged */

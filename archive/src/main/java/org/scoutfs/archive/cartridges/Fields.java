@@ -2,8 +2,10 @@ package org.scoutfs.archive.cartridges;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -27,6 +29,22 @@ public final class Fields {
 
     public long number(String name) {
         return Long.parseLong(text(name));
+    }
+
+    /** As {@code NAME.0}, {@code NAME.1} and so on. */
+    public Fields withList(String name, List<String> list) {
+        for (int i = 0; i < list.size(); i++) {
+            with(name + "." + i, list.get(i));
+        }
+        return this;
+    }
+
+    public List<String> list(String name) {
+        List<String> list = new ArrayList<>();
+        while (values.containsKey(name + "." + list.size())) {
+            list.add(text(name + "." + list.size()));
+        }
+        return list;
     }
 
     public byte[] encode() {

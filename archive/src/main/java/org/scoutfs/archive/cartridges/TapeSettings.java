@@ -36,6 +36,20 @@ public record TapeSettings(
         this(host, library, Limits.DEFAULT, DEFAULT_WAIT_SECONDS, Label.DEFAULT_BLOCK_BYTES, Set.of());
     }
 
+    public TapeSettings at(String otherHost, String otherLibrary) {
+        return new TapeSettings(otherHost, otherLibrary, limits, waitSeconds, blockBytes, drained);
+    }
+
+    public TapeSettings withBatches(long bytes, long seconds) {
+        Limits next =
+                new Limits(limits.partBytes(), limits.pieceBytes(), limits.archiveBytes(), bytes, limits.ringBlocks());
+        return new TapeSettings(host, library, next, seconds, blockBytes, drained);
+    }
+
+    public TapeSettings withDrained(Set<String> serials) {
+        return new TapeSettings(host, library, limits, waitSeconds, blockBytes, serials);
+    }
+
     public static TapeSettings read(ObjectStorage storage) throws IOException {
         try {
             Fields fields = Fields.decode(storage.get(NAME));

@@ -5,7 +5,9 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -24,6 +26,10 @@ public final class Libraries implements AutoCloseable {
     private final Map<Long, TapeSettings> settings = new ConcurrentHashMap<>();
     private final Map<Long, String> elsewhere = new TreeMap<>();
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** Taken before the other, and held while settings are read and written. */
+    private final ReentrantLock changing = new ReentrantLock();
+
     private final Map<String, Library> open = new TreeMap<>();
     private boolean closed;
 
@@ -78,11 +84,50 @@ public final class Libraries implements AutoCloseable {
 
     private Library open(String id) {
         Library library = Library.open(access.bus().get(), id, host, log);
+        drain(id, library);
+        return library;
+    }
+
+    private void drain(String id, Library library) {
         library.drain(settings.values().stream()
                 .filter(store -> store.library().equals(id))
                 .flatMap(store -> store.drained().stream())
                 .collect(Collectors.toSet()));
-        return library;
+    }
+
+    /**
+     * Reads anew which drives a store has drained: another process may have had its lock.
+     *
+     * @throws IOException also if the store was attached to another library since this process began
+     */
+    public void reload(ArchiveStore store) throws IOException {
+        changeDrained(store, _ -> {});
+    }
+
+    /** Changes the settings of a store whose lock this process has. A drive is drained while any store says so. */
+    public void setDrained(ArchiveStore store, String serial, boolean drained) throws IOException {
+        changeDrained(store, drained ? serials -> serials.add(serial) : serials -> serials.remove(serial));
+    }
+
+    private void changeDrained(ArchiveStore store, Consumer<Set<String>> change) throws IOException {
+        changing.lock();
+        try {
+            TapeSettings own = settings(store);
+            TapeSettings stored = store.tape().settings();
+            if (!stored.host().equalsIgnoreCase(own.host()) || !stored.library().equals(own.library())) {
+                throw new IOException(store.location() + " was attached to another library since the agent on "
+                        + own.host() + " began: restart the agents");
+            }
+            Set<String> serials = new TreeSet<>(stored.drained());
+            change.accept(serials);
+            if (!serials.equals(stored.drained())) {
+                stored.withDrained(serials).write(store.storage());
+            }
+            settings.put(store.id(), own.withDrained(serials));
+            drain(own.library(), of(store));
+        } finally {
+            changing.unlock();
+        }
     }
 
     /** Leaves the devices to other processes, until they are asked for again. Mounts in use fail. */

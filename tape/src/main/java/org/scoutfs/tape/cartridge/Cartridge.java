@@ -67,6 +67,14 @@ public final class Cartridge {
         return label;
     }
 
+    /** Whether nothing follows the label. Reads at most one block. */
+    public boolean isEmpty() throws IOException {
+        checkLabel();
+        int length = head.read();
+        head.forget();
+        return length == Head.END;
+    }
+
     /** Gives up all archives on the cartridge, for a new labelling. */
     public Cartridge relabel(Label next) throws IOException {
         if (next.labelling() == label.labelling()) {

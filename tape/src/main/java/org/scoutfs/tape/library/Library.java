@@ -65,6 +65,12 @@ public final class Library implements AutoCloseable {
         return bays.read(bays.stock::present);
     }
 
+    /** As {@link #barcodes}, from a new inventory. */
+    public Set<String> inventory() throws IOException {
+        refreshUnless(false, Loader.NEVER);
+        return bays.read(bays.stock::present);
+    }
+
     /** Whether it is in a drive or on its way there, and not stuck. No device is asked. */
     public boolean isLoaded(String barcode) {
         return bays.read(

@@ -1,0 +1,50 @@
+package org.scoutfs.app.archive;
+
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.tape.Attachment;
+import org.scoutfs.cli.value.ByteSizes;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** When a tape store writes. */
+public final class BatchOptions {
+    private static final long MIN_BYTES = 1L << 20;
+    private static final long MAX_BYTES = 1L << 40;
+    private static final long MAX_SECONDS = TimeUnit.DAYS.toSeconds(7);
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec spec;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "SIZE",
+            converter = ByteSizes.SizeConverter.class,
+            description = "Write to tape when so much waits. At first: 32G.")
+    private @Nullable Long batchBytes;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "Write to tape when a file has waited so long. At first: 30m.")
+    private @Nullable Long waitSeconds;
+
+    boolean isEmpty() {
+        return batchBytes == null && waitSeconds == null;
+    }
+
+    /** @param device null if the user has named none */
+    public Attachment with(@Nullable String device) {
+        if (batchBytes != null && (batchBytes < MIN_BYTES || batchBytes > MAX_BYTES)) {
+            throw new ParameterException(spec.commandLine(), "--batch must be from 1M to 1T");
+        }
+        if (waitSeconds != null && waitSeconds > MAX_SECONDS) {
+            throw new ParameterException(spec.commandLine(), "--wait must be at most 7d");
+        }
+        return new Attachment(device, batchBytes, waitSeconds);
+    }
+}

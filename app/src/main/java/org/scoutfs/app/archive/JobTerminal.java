@@ -1,0 +1,87 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.agent.JobKinds;
+import org.scoutfs.archive.jobs.JobClient;
+import org.scoutfs.archive.jobs.JobReport;
+import org.scoutfs.archive.jobs.JobSite;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.cli.progress.LiveLine;
+import org.scoutfs.cli.system.Signals;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import picocli.CommandLine;
+
+/** Follows a tape job for a command: its output, its progress, and the signals that stop it. */
+public final class JobTerminal implements JobClient.Listener {
+    /** Of progress without a terminal. */
+    private static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final String name;
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final boolean terminal = ArchiveTarget.isTerminal();
+    private final LiveLine live;
+    private long progressNanos = System.nanoTime();
+
+    public JobTerminal(CommandLine command) {
+        this.name = command.getCommandName();
+        this.out = command.getOut();
+        this.err = command.getErr();
+        this.live = new LiveLine(err, terminal);
+    }
+
+    /**
+     * @param stores the first is that of the job
+     * @param staging for the case that this process runs the job itself
+     */
+    public void run(
+            Host host, List<ArchiveStore> stores, @Nullable Staging staging, String kind, List<String> arguments)
+            throws FsException, IOException, InterruptedException {
+        try (Libraries libraries = new Libraries(stores, TapeAccess.ofHost(), host, this::remark)) {
+            JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, _ -> {});
+            JobClient client = new JobClient(site, stores.getFirst(), this);
+            Signals.on("INT", client::cancel);
+            Signals.on("TERM", client::cancel);
+            client.run(kind, arguments);
+        } catch (InterruptedIOException e) {
+            throw new FsException(Errno.EINTR, Reason.of(e), e);
+        } finally {
+            progress("");
+        }
+    }
+
+    @Override
+    public synchronized void line(JobReport.Line line) {
+        live.clear();
+        (line.problem() ? err : out).println(line.text());
+    }
+
+    @Override
+    public synchronized void progress(String text) {
+        if (text.isEmpty()) {
+            live.clear();
+        } else if (terminal) {
+            live.show("  " + text);
+        } else if (System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+            progressNanos = System.nanoTime();
+            remark(text);
+        }
+    }
+
+    @Override
+    public synchronized void remark(String text) {
+        live.clear();
+        err.println(name + ": " + text);
+    }
+}

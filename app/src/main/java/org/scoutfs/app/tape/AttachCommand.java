@@ -1,0 +1,49 @@
+package org.scoutfs.app.tape;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.archive.BatchOptions;
+import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Attachment;
+import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs tape attach}. */
+@Command(
+        name = "attach",
+        description = {
+            "Make a store use the library of this host, or change when it writes.%n",
+            "Run it after moving the drives or replacing the library. With --batch or --wait and no DEVICE it changes"
+                    + " only these, from any host. Agents read the settings when they start.%n"
+        },
+        footer = {"", "Example:", "  scoutfs tape attach --store /srv/warm /dev/sg4"})
+final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
+    @Mixin
+    private StoreOptions store = new StoreOptions();
+
+    @Mixin
+    private BatchOptions batches = new BatchOptions();
+
+    @Parameters(
+            paramLabel = "DEVICE",
+            arity = "0..1",
+            description = "The changer, or a drive without one, as /dev/sgN. Default: the only one.")
+    private @Nullable String device;
+
+    @Override
+    public Integer call() throws FsException, IOException {
+        Attachment attachment = batches.with(device);
+        try (Host host = Host.system();
+                ArchiveStore opened = store.openTape(host)) {
+            attachment.attach(opened, TapeAccess.ofHost()).forEach(out()::println);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,42 @@
+package org.scoutfs.app.tape;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.jobs.LabelJob;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs tape label}. */
+@Command(
+        name = "label",
+        description = {
+            "Give blank cartridges to a store.%n",
+            "A cartridge with any data is refused unchanged. Without a robot, insert a cartridge and give it a"
+                    + " barcode. The first load of an LTO-9 cartridge can take two hours.%n",
+            JobCommand.HOW + "%n"
+        },
+        footer = {"", "Example:", "  scoutfs tape label --store /srv/warm --blank 10"})
+final class LabelCommand extends JobCommand {
+    @Parameters(paramLabel = "BARCODE", description = "A cartridge in the library.")
+    private List<String> barcodes = List.of();
+
+    @Option(names = "--blank", paramLabel = "N", description = "Take the next N cartridges that prove blank.")
+    private @Nullable Integer blank;
+
+    @Override
+    String kind() {
+        return LabelJob.KIND;
+    }
+
+    @Override
+    List<String> arguments() {
+        if (barcodes.isEmpty() == (blank == null)) {
+            throw mistake("name either barcodes or --blank");
+        }
+        if (blank != null && blank < 1) {
+            throw mistake("--blank must be above 0");
+        }
+        return blank == null ? barcodes(barcodes) : List.of(LabelJob.BLANK, blank.toString());
+    }
+}

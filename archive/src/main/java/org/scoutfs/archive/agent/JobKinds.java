@@ -1,0 +1,18 @@
+package org.scoutfs.archive.agent;
+
+import java.util.Map;
+import org.scoutfs.archive.jobs.LabelJob;
+import org.scoutfs.archive.jobs.LibraryJobs;
+import org.scoutfs.archive.jobs.TapeJob;
+
+/** What commands can ask of the process with the tape drives. */
+public final class JobKinds {
+    /** By their names in requests. */
+    public static final Map<String, TapeJob> ALL = Map.ofEntries(
+            Map.entry(LabelJob.KIND, LabelJob::run),
+            Map.entry(LibraryJobs.IMPORT, LibraryJobs::takeIn),
+            Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
+            Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));
+
+    private JobKinds() {}
+}

@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
@@ -120,6 +121,11 @@ public final class TapeFixture {
             cluster.simulation.call(TimeUnit.DAYS.toNanos(10), () -> {
                 test.run();
                 stopAgents();
+                // a command of a drive outlives its process
+                await(
+                        "the drives end",
+                        () -> cluster.simulation.liveThreads().stream()
+                                .noneMatch(thread -> thread.getName().matches("(archive|tape)-.*")));
                 return true;
             });
         }
@@ -142,6 +148,15 @@ public final class TapeFixture {
 
     /** Files wait a minute for others. Its cartridges have the barcodes NAME0, NAME1 and so on. */
     public void addStore(String name, int count, long cartridgeBytes, Limits limits) throws IOException {
+        addStore(
+                name,
+                count,
+                limits,
+                barcode -> new SimulatedCartridge(barcode, cartridgeBytes, cartridgeBytes + 32 * MIB));
+    }
+
+    public void addStore(String name, int count, Limits limits, Function<String, SimulatedCartridge> blank)
+            throws IOException {
         Path place = directory.resolve(name);
         TapeAccess access = access(0);
         TapeSettings settings =
@@ -153,7 +168,7 @@ public final class TapeFixture {
         List<String> barcodes =
                 IntStream.range(0, count).mapToObj(number -> name + number).toList();
         for (String barcode : barcodes) {
-            cartridges.put(barcode, new SimulatedCartridge(barcode, cartridgeBytes, cartridgeBytes + 32 * MIB));
+            cartridges.put(barcode, blank.apply(barcode));
             library.put(SimulatedLibrary.FIRST_SLOT + slots++, cartridges.get(barcode));
         }
         try (Libraries libraries = new Libraries(List.of(store), access, host, log::info)) {

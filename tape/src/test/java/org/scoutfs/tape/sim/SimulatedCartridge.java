@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 
 /** A row of blocks and filemarks. Tests change it only while no command is in flight. */
 public final class SimulatedCartridge {
@@ -76,6 +77,16 @@ public final class SimulatedCartridge {
         byte[] changed = Arrays.copyOf(old.kept, old.length);
         changed[offset] ^= 1;
         objects.set((int) position, new Recorded(old.length, changed, old.file, old.endBytes, old.readable));
+    }
+
+    /** Moves the tape files apart, to random places in so many bytes, as if others lay between them. */
+    public void spread(long bytes, Random random) {
+        long[] gaps = random.longs(filemarks(), 0, bytes).sorted().toArray();
+        objects.replaceAll(old -> {
+            int marks = old.file + (old.isFilemark() ? 1 : 0);
+            long end = old.endBytes + (marks == 0 ? 0 : gaps[marks - 1]);
+            return new Recorded(old.length, old.kept, old.file, end, old.readable);
+        });
     }
 
     public int loads() {

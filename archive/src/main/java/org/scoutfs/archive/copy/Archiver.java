@@ -54,6 +54,7 @@ public final class Archiver implements AutoCloseable {
     private final ArchiveStore store;
     private final History history;
     private final Staging staging;
+    private final ExecutorService threads;
     private final CopyOptions options;
     private final HostClock clock;
     private final AgentLog log;
@@ -112,6 +113,7 @@ public final class Archiver implements AutoCloseable {
         this.store = store;
         this.history = history;
         this.staging = staging;
+        this.threads = threads;
         this.options = options;
         this.clock = clock;
         this.log = log;
@@ -137,7 +139,7 @@ public final class Archiver implements AutoCloseable {
 
     /** Needed before the first pass into a tape store. The caller gives the writer a thread. */
     public TapeCopies writeTo(Libraries libraries, Host host) {
-        tape = new TapeCopies(store, staging, files, libraries, host);
+        tape = new TapeCopies(store, staging, files, threads, libraries, host);
         return tape;
     }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Outcome;
@@ -46,13 +47,12 @@ final class TapeBatch implements AutoCloseable {
     /** So many are sorted by directory. The drive's buffer lasts while their names are read. */
     private static final int ROUND_FILES = 20_000;
 
-    private static final int READ_TOGETHER = 16;
-
     private final Volume volume;
     private final ArchiveStore store;
     private final Staging staging;
     private final FileArchiver files;
     private final TapeQueue queue;
+    private final ExecutorService threads;
     private final BooleanSupplier stop;
     private final Map<Long, Pieces> begun;
     private final Arena arena = Arena.ofConfined();
@@ -68,13 +68,18 @@ final class TapeBatch implements AutoCloseable {
     record Pieces(Address origin, List<Member> members) {}
 
     /** @param directory null if it is not known */
-    private record Named(Item item, @Nullable String directory, String name, FileStat stat) {}
+    private record Named(Item item, @Nullable String directory, String name, FileStat stat) {
+        boolean isSmall() {
+            return stat.size() <= PackWriter.FILE_BYTES;
+        }
+    }
 
     TapeBatch(
             ArchiveStore store,
             Staging staging,
             FileArchiver files,
             TapeQueue queue,
+            ExecutorService threads,
             Map<Long, Pieces> begun,
             BooleanSupplier stop) {
         this.volume = staging.volume();
@@ -82,6 +87,7 @@ final class TapeBatch implements AutoCloseable {
         this.staging = staging;
         this.files = files;
         this.queue = queue;
+        this.threads = threads;
         this.begun = begun;
         this.stop = stop;
     }
@@ -91,14 +97,16 @@ final class TapeBatch implements AutoCloseable {
         List<Item> items = queue.take(ROUND_FILES);
         items.forEach(item -> taken.put(item.ino(), item));
         List<Named> round = named(items);
-        for (int from = 0; from < round.size() && !stop.getAsBoolean(); from += READ_TOGETHER) {
-            List<Named> some = round.subList(from, Math.min(round.size(), from + READ_TOGETHER));
-            Map<Long, SmallFile> small = readSmall(some);
-            for (Named file : some) {
+        List<Long> small = round.stream()
+                .filter(Named::isSmall)
+                .map(file -> file.item.ino())
+                .toList();
+        try (SmallReads reads = new SmallReads(volume, store.recordName(), threads, small)) {
+            for (Named file : round) {
                 if (stop.getAsBoolean()) {
                     return;
                 }
-                SmallFile read = small.get(file.item.ino());
+                SmallFile read = file.isSmall() ? reads.next() : null;
                 Result result = read == null
                         ? files.withFile(file.item.ino(), Volume.Access.READ_DEVICE, open -> write(writer, file, open))
                         : write(writer, file, read);
@@ -131,20 +139,6 @@ final class TapeBatch implements AutoCloseable {
         named.sort(Comparator.comparing((Named file) -> Objects.requireNonNullElse(file.directory, ""))
                 .thenComparing(Named::name));
         return named;
-    }
-
-    private Map<Long, SmallFile> readSmall(List<Named> some) throws FsException {
-        List<Long> inos = some.stream()
-                .filter(file -> file.item.bytes() <= PackWriter.FILE_BYTES)
-                .map(file -> file.item.ino())
-                .toList();
-        Map<Long, SmallFile> small = new HashMap<>();
-        for (SmallFile file : inos.isEmpty() ? List.<SmallFile>of() : volume.small(inos, store.recordName())) {
-            if (file.contents().length > 0 && file.contents().length <= PackWriter.FILE_BYTES) {
-                small.put(file.ino(), file);
-            }
-        }
-        return small;
     }
 
     private Result write(CartridgeWriter writer, Named file, SmallFile small) throws FsException, IOException {

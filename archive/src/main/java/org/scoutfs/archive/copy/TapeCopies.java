@@ -3,6 +3,7 @@ package org.scoutfs.archive.copy;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class TapeCopies {
     private final ArchiveStore store;
     private final Staging staging;
     private final FileArchiver files;
+    private final ExecutorService threads;
     private final Libraries libraries;
     private final Host host;
     private final AgentLog log;
@@ -47,10 +49,17 @@ public final class TapeCopies {
 
     private long notBeforeNanos;
 
-    TapeCopies(ArchiveStore store, Staging staging, FileArchiver files, Libraries libraries, Host host) {
+    TapeCopies(
+            ArchiveStore store,
+            Staging staging,
+            FileArchiver files,
+            ExecutorService threads,
+            Libraries libraries,
+            Host host) {
         this.store = store;
         this.staging = staging;
         this.files = files;
+        this.threads = threads;
         this.libraries = libraries;
         this.host = host;
         this.log = staging.log();
@@ -96,7 +105,7 @@ public final class TapeCopies {
     }
 
     private void write(BooleanSupplier stop) throws FsException, IOException {
-        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, begun, stop);
+        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, threads, begun, stop);
                 CartridgeWriter writer = new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
                     batch.confirmed(label, archive);
                     recovered();

@@ -101,7 +101,7 @@ class TapeFeedIT {
                             new TapeSettings("host", Library.find(access.bus().get(), null)));
         }
         try (ArchiveStore store = ArchiveStore.open(dir.resolve("store"), 1);
-                Libraries libraries = new Libraries(List.of(store), access, host, System.out::println);
+                Libraries libraries = new Libraries(List.of(store), access, host, _ -> {});
                 Mount mount = libraries.of(store).mount("A", () -> false)) {
             Label label = Label.create(host, store.tape().store(), "A", Label.DEFAULT_BLOCK_BYTES);
             Cartridge.label(mount.drive(), label);

@@ -1,4 +1,4 @@
-# Alerts for Prometheus: name this file under rule_files. What to do about each one stands in docs/monitoring.md, under its name.
+# Alerts for Prometheus: name this file under rule_files. Each one says what to do; scoutfs-metrics(7) has more.
 # Those with 'for: 4s' have to be seen twice. With looks every 4 s, as in docs/monitoring.md, they come within 15 s.
 groups:
   - name: scoutfs

@@ -67,9 +67,4 @@ record Message(String section, List<Text> patterns, String cause, String advice)
     List<String> texts() {
         return patterns.stream().map(Text::text).toList();
     }
-
-    /** Whether it is in the log of a mount, and not only what a command says. */
-    boolean isLogged() {
-        return patterns.stream().noneMatch(text -> text.level().equals("command"));
-    }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,19 +27,6 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** The parts of pages that are made of the code, by the names that their marks have. */
 final class PageParts {
-    /** In pages. The manual page has all. */
-    private static final Set<Metric> MAIN_METRICS = EnumSet.of(
-            Metric.MOUNT_UP,
-            Metric.TROUBLE,
-            Metric.FUSE_REQUESTS,
-            Metric.FUSE_DURATION,
-            Metric.FUSE_WAITS,
-            Metric.LEADER_CONNECTED,
-            Metric.METADATA_FREE,
-            Metric.METADATA_RESERVE,
-            Metric.DATA_FREE,
-            Metric.ARCHIVE_FILES);
-
     private PageParts() {}
 
     /** @param manualPage whether it is for a manual page, which has more than the pages in Markdown */
@@ -48,8 +34,8 @@ final class PageParts {
         return switch (name) {
             case "mount options" -> List.of(mountOptions(entry -> true));
             case "alerts" -> alerts(manualPage);
-            case "metrics" -> manualPage ? allMetrics() : List.of(metrics("", MAIN_METRICS));
-            case "log messages" -> manualPage ? allMessages() : List.of(harmlessLines());
+            case "metrics" -> allMetrics();
+            case "log messages" -> allMessages();
             case "log lines of the kernel module" -> List.of(linesOfTheModule());
             case "commands" -> ownCommands();
             case "exit codes" -> List.of(exitCodes());
@@ -88,10 +74,10 @@ final class PageParts {
                     String advice = sentence(problem.advice());
                     String text =
                             String.join(" ", what, advice, alert.details()).strip();
-                    rows.add(new Row(List.of(alert.alertName()), "", List.of(what, advice), text));
+                    rows.add(new Row(List.of(alert.alertName()), "", List.of(what), text));
                 }
             }
-            tables.add(new PartTable(manualPage ? title : "", List.of(title, "Means", "What to do"), rows));
+            tables.add(new PartTable(manualPage ? title : "", List.of(title, "Means"), rows));
         }
         return tables;
     }
@@ -135,19 +121,6 @@ final class PageParts {
         return sections.entrySet().stream()
                 .map(section -> new PartTable(section.getKey(), List.of(), section.getValue()))
                 .toList();
-    }
-
-    /** Pages have the others among their own tables, each where it belongs. */
-    private static PartTable harmlessLines() throws IOException {
-        return new PartTable(
-                "These lines need no action. The manual page scoutfs-messages(7) has all others, and what commands"
-                        + " say.",
-                List.of("Log line", "Meaning"),
-                Message.all().stream()
-                        .filter(message ->
-                                message.isLogged() && message.advice().isEmpty())
-                        .map(message -> new Row(message.texts(), "", List.of(message.cause()), ""))
-                        .toList());
     }
 
     private static PartTable linesOfTheModule() throws IOException {

@@ -181,6 +181,10 @@ final class TapeBatch implements AutoCloseable {
     private Result add(CartridgeWriter writer, Named file, VolumeFile.State state, TapeContents contents)
             throws FsException, IOException {
         long ino = file.item.ino();
+        if (begun.containsKey(ino)) {
+            // going on reads all that is on tape already: not with each attempt that finds no cartridge or drive
+            writer.cartridge();
+        }
         Transfer transfer = transfer(describe(file, state), contents);
         written.put(ino, state);
         if (writer.add(transfer)) {

@@ -23,6 +23,7 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
     private final Host host;
     private final BlockDevice meta;
     private final CommittedCatalog catalog;
+    private boolean closed;
 
     /**
      * Of the volume on a device.
@@ -71,8 +72,11 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        catalog.close();
-        meta.close();
-        host.close();
+        if (!closed) {
+            closed = true;
+            catalog.close();
+            meta.close();
+            host.close();
+        }
     }
 }

@@ -63,9 +63,9 @@ final class Agents {
                 dryRun,
                 1 + world.random.nextInt(3),
                 1 + world.random.nextInt(2),
-                intervalMs,
-                500,
-                catalogMs,
+                intervalMs * world.pace,
+                world.tape == null ? 500 : 5000,
+                catalogMs * world.pace,
                 settleSeconds);
     }
 
@@ -91,8 +91,13 @@ final class Agents {
         running.put(process.machine, one);
         process.onKill(one::stop);
         process.start("archive", () -> {
-            one.agent =
-                    new Agent(process.open(world.stores), options, process.host(), process.log, _ -> process.volume());
+            one.agent = new Agent(
+                    process.open(world.stores),
+                    options,
+                    process.host(),
+                    process.log,
+                    _ -> process.volume(),
+                    process.tape());
             try {
                 if (!one.stopped) {
                     one.agent.run();

@@ -25,12 +25,20 @@ final class ArchiveSimulation {
      * @throws AssertionError with a finding
      */
     static Result run(long seed, Path folder, Consumer<String> log) {
-        World world = new World(seed, log);
+        return run(new World(seed, false, log), folder);
+    }
+
+    /** As {@link #run}, with a tape library. */
+    static Result runWithTape(long seed, Path folder, Consumer<String> log) {
+        return run(new World(seed, true, log), folder);
+    }
+
+    private static Result run(World world, Path folder) {
         try {
             live(world, folder);
             world.throwFinding();
         } catch (Exception | AssertionError e) {
-            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            throw new AssertionError("seed " + world.seed + ": " + e.getMessage(), e);
         }
         return new Result(world.events, world.trace(), TimeUnit.NANOSECONDS.toSeconds(world.nanos.getAsLong()));
     }
@@ -42,7 +50,7 @@ final class ArchiveSimulation {
         for (int lost = 0; lost <= losses; lost++) {
             try (VolumeLife life = new VolumeLife(world, user, world.has(Feature.TWO_HOSTS) ? 2 : 1)) {
                 if (restore == null) {
-                    world.stores = stores(world, life.fsid, folder);
+                    world.stores = world.tape == null ? stores(world, life.fsid, folder) : world.tape.stores(life.fsid);
                     life.mount();
                 } else {
                     restore.into(life);
@@ -52,7 +60,11 @@ final class ArchiveSimulation {
                     new Turmoil(world, life).run();
                 }
                 if (lost == losses) {
-                    new Calm(world, life).run();
+                    if (world.tape == null) {
+                        new Calm(world, life).run();
+                    } else {
+                        new TapeCalm(world, life).run();
+                    }
                     return;
                 }
                 life.losePower();
@@ -79,7 +91,7 @@ final class ArchiveSimulation {
                 : null;
         stores.add(new SimulatedStore(world, 1, fsid, directory));
         if (world.has(Feature.TWO_STORES)) {
-            stores.add(new SimulatedStore(world, 2, fsid, null));
+            stores.add(new SimulatedStore(world, 2, fsid, (Path) null));
         }
         return stores;
     }

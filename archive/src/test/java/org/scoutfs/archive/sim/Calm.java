@@ -66,11 +66,11 @@ final class Calm {
         readAll();
     }
 
-    private List<Node> files() {
+    List<Node> files() {
         return world.history.now().files();
     }
 
-    private void endFaults() {
+    void endFaults() {
         world.note("faults end");
         life.programs.stop();
         life.machines.forEach(machine -> machine.setClock(0));
@@ -85,7 +85,7 @@ final class Calm {
         });
     }
 
-    private void stopAgents() {
+    void stopAgents() {
         life.machines.forEach(agents::stop);
         life.await("the agents have stopped", agents::areOver);
     }
@@ -177,7 +177,7 @@ final class Calm {
     }
 
     /** Until the stores have everything, their catalogs have that, and status says so. */
-    private void awaitArchived() throws Exception {
+    void awaitArchived() throws Exception {
         awaitRecords();
         for (SimulatedStore store : world.stores) {
             List<Node> bad = missing(store, true);

@@ -169,7 +169,7 @@ final class Commands {
                 world.stores,
                 (process, volume, stores) -> {
                     int durable = world.history.uncertain().first();
-                    Agent agent = new Agent(stores, options, process.host(), process.log, _ -> volume);
+                    Agent agent = new Agent(stores, options, process.host(), process.log, _ -> volume, process.tape());
                     process.onKill(agent::stop);
                     try {
                         if (agent.run() && !dryRun) {

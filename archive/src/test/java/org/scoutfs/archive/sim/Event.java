@@ -1,5 +1,8 @@
 package org.scoutfs.archive.sim;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /** What has to occur in a range of seeds, or the simulation does not test what it claims to. */
 enum Event {
     // programs
@@ -71,5 +74,44 @@ enum Event {
     RESTORE_AT,
     RESTORE_OF_RESTORED_VOLUME,
     RESTORE_FROM_SECOND_CATALOG,
-    UNFILLED_FILE_LISTED
+    UNFILLED_FILE_LISTED,
+
+    // only with tape
+    TWO_TAPE_STORES,
+    TAPE_BESIDE_BUCKET,
+    SINGLE_TAPE_STORE,
+    DRIVE_WITHOUT_ROBOT,
+    FILE_CROSSES_CARTRIDGES,
+    VOID_MEMBER,
+    PHYSICAL_END,
+    KILLED_AT_DRIVE,
+    KILLED_AT_WARM_PLACE,
+    DRIVE_RESET,
+    DRIVE_POWER_FAILURE,
+    WRITE_ERROR,
+    ANSWER_LOST,
+    CHANGER_FAULT,
+    CARTRIDGE_STUCK,
+    CARTRIDGE_SHELVED,
+    CARTRIDGE_INSERTED,
+    CARTRIDGE_EXPORTED,
+    WRONG_CARTRIDGE_INSERTED,
+    CARTRIDGE_OVERWRITTEN,
+    CARTRIDGE_LOST,
+    CARTRIDGE_GIVEN_UP,
+    CARTRIDGE_SUSPECT,
+    CARTRIDGES_LABELLED,
+    BAD_BLOCK,
+    CARTRIDGE_RECORD_WENT_BACK,
+    RECALL_ON_OTHER_HOST,
+    LOADS_COUNTED,
+    IDLE_DRIVES;
+
+    static Set<Event> withoutTape() {
+        return EnumSet.complementOf(ofTape());
+    }
+
+    static EnumSet<Event> ofTape() {
+        return EnumSet.range(TWO_TAPE_STORES, IDLE_DRIVES);
+    }
 }

@@ -35,7 +35,7 @@ final class Machine {
     }
 
     ProcessLife process(ProcessLife.Role role) {
-        return new ProcessLife(world, this, role, node.clock);
+        return new ProcessLife(world, this, role, world.tape == null ? node.clock : new PacedClock(node.clock));
     }
 
     /** For the simulation's own use. */

@@ -8,6 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.ForwardingHost;
@@ -31,9 +33,14 @@ final class ProcessLife {
     /** Whether a request of it has failed by a fault of a store. */
     boolean hasMetFault;
 
+    /** They have threads. */
+    final List<CommittedChanges> opened = new ArrayList<>();
+
     private final StringBuilder said = new StringBuilder();
     private final Host host;
     private long callsLeft = Long.MAX_VALUE;
+    private long stepsLeft = Long.MAX_VALUE;
+    private @Nullable WatchedBus bus;
     private int threads;
     private boolean killed;
     private boolean ended;
@@ -48,6 +55,9 @@ final class ProcessLife {
         RESTORE,
         RELEASE,
         PRUNE,
+
+        /** A command of {@code scoutfs tape}. */
+        JOB,
         /** Dry runs and status: they change nothing. */
         QUERY;
 
@@ -55,8 +65,8 @@ final class ProcessLife {
         boolean mayOrderRestores() {
             String thread = Thread.currentThread().getName();
             return switch (this) {
-                case AGENT -> thread.matches("archive-(stage|request|copy).*");
-                case STAGE, VERIFY, RESTORE -> true;
+                case AGENT -> thread.matches("archive-(stage|request|copy|tape|recall|job).*");
+                case STAGE, VERIFY, RESTORE, JOB -> true;
                 case RELEASE, PRUNE, QUERY -> false;
             };
         }
@@ -87,6 +97,9 @@ final class ProcessLife {
                     } catch (RuntimeException | Error e) {
                         failed(e);
                     } finally {
+                        if (threads == 1) {
+                            closeLeftovers();
+                        }
                         threads--;
                     }
                 });
@@ -108,9 +121,21 @@ final class ProcessLife {
                 failed(e);
             } finally {
                 ended = true;
+                closeDevices();
             }
         });
         return this;
+    }
+
+    /** An agent leaves them to the end of its process if a thread still uses them. */
+    private void closeLeftovers() {
+        for (CommittedChanges changes : opened) {
+            try {
+                changes.close();
+            } catch (IOException e) {
+                failed(e);
+            }
+        }
     }
 
     private void failed(Throwable why) {
@@ -127,12 +152,28 @@ final class ProcessLife {
         return WatchedVolume.of(this, machine.volume());
     }
 
-    List<ArchiveStore> open(List<SimulatedStore> stores) throws IOException {
-        List<ArchiveStore> opened = new ArrayList<>();
-        for (SimulatedStore store : stores) {
-            opened.add(store.open(this));
+    /** Only the first machine has drives. */
+    TapeAccess tape() {
+        boolean hasDrives = machine.node.isMember();
+        return new TapeAccess(() -> hasDrives ? TapeRoom.HOST : "other", () -> {
+            world.require(hasDrives && role != Role.QUERY, "%s on %s opens tape devices", role, machine);
+            bus = bus == null ? new WatchedBus(this) : bus;
+            return bus;
+        });
+    }
+
+    private void closeDevices() {
+        if (bus != null) {
+            bus.kill();
         }
-        return opened;
+    }
+
+    List<ArchiveStore> open(List<SimulatedStore> stores) throws IOException {
+        List<ArchiveStore> all = new ArrayList<>();
+        for (SimulatedStore store : stores) {
+            all.add(store.open(this));
+        }
+        return all;
     }
 
     /** All that it has printed. */
@@ -168,9 +209,22 @@ final class ProcessLife {
         callsLeft = calls;
     }
 
+    /** Steps are commands to drives and the robot, and changes of a tape store's own control data. */
+    void killAfterSteps(long steps) {
+        stepsLeft = steps;
+    }
+
+    void beforeStep(Event killedThere) {
+        if (--stepsLeft < 0 && !isEnded()) {
+            world.count(killedThere);
+            kill();
+        }
+    }
+
     void kill() {
         if (!killed && !ended) {
             killed = true;
+            closeDevices();
             world.note(role + " on " + machine + " is killed");
             machine.node.host.threads().virtual("kill", onKill);
         }
@@ -192,7 +246,7 @@ final class ProcessLife {
 
     void sleep(long nanos) {
         try {
-            machine.node.host.clock().sleep(nanos);
+            machine.node.host.clock().sleep(nanos / world.pace);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -208,6 +262,9 @@ final class ProcessLife {
             if (!isKilled()) {
                 said.append(line);
                 world.say("> " + line.strip());
+                if (world.tape != null) {
+                    world.tape.hear(line);
+                }
                 if (line.contains("a new history begins")) {
                     world.count(Event.NEW_HISTORY);
                 }

@@ -50,7 +50,9 @@ final class Programs {
                     busyNanos = world.nanos.getAsLong();
                     user.changeBusyFiles(machine.node.vfs(), 40);
                 }
-                machine.node.clock.sleep(MILLISECONDS.toNanos(5 + world.random.nextInt(world.oneIn(3) ? 2000 : 100)));
+                long pauseMs = 5 + world.random.nextInt(world.oneIn(3) ? 2000 : 100);
+                // or few files would stay the same until a cartridge is loaded
+                machine.node.clock.sleep(MILLISECONDS.toNanos(world.tape == null ? pauseMs : 3 * pauseMs));
                 if (world.oneIn(8)) {
                     sync();
                     machine = world.any(machines);

@@ -33,6 +33,9 @@ final class Reader {
                 SparseBytes bytes = SparseBytes.read(vfs, node.ino);
                 if (offline) {
                     world.count(Event.RECALL);
+                    if (world.tape != null && !machine.node.isMember()) {
+                        world.count(Event.RECALL_ON_OTHER_HOST);
+                    }
                 }
                 return bytes;
             } finally {

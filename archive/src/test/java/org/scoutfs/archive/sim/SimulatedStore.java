@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.MemoryStorage;
@@ -34,7 +35,7 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.host.TestHost;
 
 /** A store with its faults, and what it has cost. Processes reach it through a {@link StoreClient}. */
-final class SimulatedStore {
+sealed class SimulatedStore permits TapeStore {
     private static final HostClock UNUSED_CLOCK = TestHost.create(0).clock();
 
     /** What is wrong with the whole store. */
@@ -99,7 +100,8 @@ final class SimulatedStore {
     /** Of the copies of files that were released. */
     long releasedBytes;
 
-    private final World world;
+    final World world;
+
     private final String name;
     private final Map<String, Long> modified = new HashMap<>();
     private final Map<ObjectName, Long> damagedNanos = new HashMap<>();
@@ -135,6 +137,19 @@ final class SimulatedStore {
         this.direct = ArchiveStore.open(objects, _ -> objects, id);
         world.note(name + " packed " + direct.isPacked() + ", cold after " + coldAfterSeconds + ", versioned "
                 + versioned);
+    }
+
+    /** The warm place of a tape store. It has the name of a bucket, which is polled less often for jobs. */
+    SimulatedStore(World world, int id, long fsid, TapeSettings settings) throws IOException {
+        this.world = world;
+        this.name = "s3://tape" + id;
+        this.objects = new MemoryStorage(world::seconds);
+        this.coldAfterSeconds = -1;
+        this.restoreSeconds = 0;
+        this.versioned = false;
+        this.maxObjectBytes = Long.MAX_VALUE;
+        new NewStore(id, fsid, false).create(objects, settings);
+        this.direct = ArchiveStore.open(objects, id);
     }
 
     private void createInMemory(int id, long fsid) throws IOException {
@@ -222,14 +237,21 @@ final class SimulatedStore {
     SparseBytes read(ArchiveRecord record) throws IOException {
         if (!copies.containsKey(record.place())) {
             // a new one, since an open store remembers where objects have moved
-            try (StoredObject object =
-                    ArchiveStore.open(objects, _ -> objects, 0).open(record.place())) {
+            try (StoredObject object = open(ArchiveStore.open(objects, _ -> objects, 0), record.place())) {
                 copies.put(record.place(), SparseBytes.read(object));
             } catch (DamagedObjectException e) {
                 return null;
             }
         }
         return copies.get(record.place());
+    }
+
+    StoredObject open(ArchiveStore store, Place place) throws IOException {
+        return store.open(place);
+    }
+
+    void forgetCopies() {
+        copies.clear();
     }
 
     /** About how long a copy is in the store. */

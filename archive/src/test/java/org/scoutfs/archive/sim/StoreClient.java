@@ -53,6 +53,9 @@ final class StoreClient implements ObjectStorage {
         if (process == null) {
             return;
         }
+        if (name.startsWith("tape/") && (verb.equals("put") || verb.equals("delete"))) {
+            process.beforeStep(Event.KILLED_AT_WARM_PLACE);
+        }
         process.beforeCall();
         if (world().oneIn(4)) {
             process.sleep(world().random.nextLong(MAX_REQUEST_NANOS));

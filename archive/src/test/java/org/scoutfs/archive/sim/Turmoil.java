@@ -42,9 +42,13 @@ final class Turmoil {
         add(Feature.SNAPSHOTS, 3, this::useSnapshot);
         add(Feature.CLOCK_JUMPS, 2, this::setClock);
         add(Feature.PRUNE, 3, this::prune);
-        add(Feature.RESTORES, 1, this::drill);
+        // two clusters cannot share the drives
+        add(Feature.RESTORES, world.tape == null ? 1 : 0, this::drill);
         add(Feature.WISHES, 3, this::setRules);
         add(Feature.WISHES, 8, this::ask);
+        if (world.tape != null) {
+            new TapeFaults(world, life).addTo(this::add);
+        }
     }
 
     private void add(int weight, Simulation.Body step) {
@@ -60,7 +64,7 @@ final class Turmoil {
             setRules();
         }
         life.programs.change();
-        for (int left = 6 + world.random.nextInt(20); left > 0; left--) {
+        for (int left = (world.tape == null ? 6 : 15) + world.random.nextInt(20); left > 0; left--) {
             for (Machine machine : life.machines) {
                 if (life.agents.on(machine) == null && !world.oneIn(3)) {
                     life.agents.start(machine, false);

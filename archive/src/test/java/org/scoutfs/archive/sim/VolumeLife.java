@@ -38,6 +38,9 @@ final class VolumeLife implements AutoCloseable {
     final Commands commands;
     final RandomUser user;
 
+    /** Null without tape. */
+    final @Nullable TapeOperator operator;
+
     private final World world;
 
     VolumeLife(World world, RandomUser user, int hosts) throws Exception {
@@ -48,6 +51,9 @@ final class VolumeLife implements AutoCloseable {
         cluster.simulation.repeatExactly();
         cluster.simulation.advance(world.nanos.getAsLong());
         world.nanos = cluster.simulation.clock()::nanoTime;
+        if (world.tape != null) {
+            world.tape.clock.follow(cluster.simulation.clock());
+        }
         machines.add(new Machine(world, cluster, cluster.member(0)));
         if (hosts > 1) {
             machines.add(new Machine(world, cluster, cluster.client()));
@@ -55,10 +61,14 @@ final class VolumeLife implements AutoCloseable {
         this.programs = new Programs(world, user, machines);
         this.agents = new Agents(world, machines);
         this.commands = new Commands(world, this);
+        this.operator = world.tape == null ? null : new TapeOperator(world, this);
     }
 
     void mount() throws Exception {
         cluster.mountAll(machines.stream().map(machine -> machine.node).toList());
+        if (operator != null) {
+            operator.start();
+        }
     }
 
     /** Lets time pass until a condition holds, at most so long; whether it holds. */
@@ -139,6 +149,9 @@ final class VolumeLife implements AutoCloseable {
 
     private void cutPower() throws Exception {
         cluster.losePower();
+        if (operator != null) {
+            operator.stop();
+        }
         programs.stop();
         for (Machine machine : machines) {
             machine.processes.forEach(ProcessLife::kill);
@@ -149,6 +162,7 @@ final class VolumeLife implements AutoCloseable {
             }
         }
         BooleanSupplier over = () -> programs.areOver()
+                && (operator == null || operator.isOver())
                 && machines.stream()
                         .flatMap(machine -> machine.processes.stream())
                         .noneMatch(ProcessLife::hasThreads);

@@ -14,14 +14,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.rules.Stub;
+import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.libc.NameText;
 
 /** A volume as one process has it. Each release is checked here, whoever makes it. */
 final class WatchedVolume {
@@ -64,6 +67,13 @@ final class WatchedVolume {
                             release(ino, file, arguments, openedNanos);
                             return null;
                         }
+                        if (name.equals("setRecord")) {
+                            checkRecord((String) arguments[1]);
+                        } else if (name.equals("setRecords")) {
+                            for (Object item : (List<?>) arguments[1]) {
+                                checkRecord(NameText.decode(((FileRequest.Item) item).value()));
+                            }
+                        }
                         if (object instanceof VolumeIndexes && name.equals("change")) {
                             for (Object change : (List<?>) arguments[0]) {
                                 check((AttributeChange) change);
@@ -72,6 +82,9 @@ final class WatchedVolume {
                         Object result = invoke(object, method, arguments);
                         if (process.isKilled() && result instanceof AutoCloseable opened) {
                             opened.close();
+                        }
+                        if (result instanceof CommittedChanges changes) {
+                            process.opened.add(changes);
                         }
                         if (result instanceof VolumeIndexes indexes) {
                             return watch(VolumeIndexes.class, indexes, 0);
@@ -91,6 +104,20 @@ final class WatchedVolume {
             return method.invoke(object, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private void checkRecord(String text) throws IOException {
+        ArchiveRecord record = ArchiveRecord.parse(text);
+        for (SimulatedStore store : world.stores) {
+            if (record != null
+                    && store instanceof TapeStore
+                    && record.store() == store.direct().id()) {
+                world.require(
+                        store.read(record) != null || store.wasDamaged(record),
+                        "a record names %s, which no drive has confirmed",
+                        record.place());
+            }
         }
     }
 

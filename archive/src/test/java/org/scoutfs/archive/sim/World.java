@@ -40,18 +40,29 @@ final class World {
     /** Whether the present volume was made of a store. */
     boolean restored;
 
+    /** Null in a seed without tape. */
+    final @Nullable TapeRoom tape;
+
+    /** Seconds by the clocks of agents, commands and drives in a second of the cluster. */
+    final int pace;
+
     private final Set<Feature> features;
     private final Consumer<String> log;
     private long trace;
     private @Nullable AssertionError finding;
 
-    World(long seed, Consumer<String> log) {
+    World(long seed, boolean withTape, Consumer<String> log) {
         this.seed = seed;
         this.log = log;
         // Random begins alike for seeds that follow each other
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.features = Feature.draw(random);
+        if (withTape) {
+            TapeFeature.adapt(features, random);
+        }
         note("features " + features);
+        this.pace = withTape ? PacedClock.PACE : 1;
+        this.tape = withTape ? new TapeRoom(this) : null;
     }
 
     boolean has(Feature feature) {

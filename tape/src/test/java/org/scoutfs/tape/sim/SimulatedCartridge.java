@@ -14,6 +14,7 @@ public final class SimulatedCartridge {
 
     private static final byte[] NOTHING = {};
     private static final int HEAD_BYTES = 4096;
+    private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[HEAD_BYTES]);
 
     /**
      * @param length 0 for a filemark
@@ -32,6 +33,9 @@ public final class SimulatedCartridge {
     boolean writeProtected;
     boolean stuck;
     int loads;
+
+    /** So many objects were on the tape when the drive last said that its buffer is empty. */
+    int flushed;
 
     private final String barcode;
     private boolean keepsContents = true;
@@ -117,6 +121,43 @@ public final class SimulatedCartridge {
         return bytes.toByteArray();
     }
 
+    /** The tape files that a drive has confirmed, each with its filemark. */
+    public int confirmedFiles() {
+        return fileAt(flushed);
+    }
+
+    /** Of the first block of a tape file. */
+    public int positionOf(int file) {
+        int position = 0;
+        while (position < size() && objects.get(position).file < file) {
+            position++;
+        }
+        return position;
+    }
+
+    /** Reads without a drive. Returns false for a bad block, and unless the file is confirmed and has these bytes. */
+    public boolean peek(int file, long offset, MemorySegment to) {
+        if (file >= confirmedFiles()) {
+            return false;
+        }
+        to.fill((byte) 0);
+        long end = offset + to.byteSize();
+        long start = 0;
+        for (int position = positionOf(file); start < end; position++) {
+            Recorded block = objects.get(position);
+            if (block.isFilemark() || !block.readable && start + block.length > offset) {
+                return false;
+            }
+            long from = Math.max(start, offset);
+            long count = Math.min(start + block.kept.length, end) - from;
+            if (count > 0) {
+                MemorySegment.copy(MemorySegment.ofArray(block.kept), from - start, to, from - offset, count);
+            }
+            start += block.length;
+        }
+        return true;
+    }
+
     long bytesBefore(int position) {
         return position == 0 ? 0 : objects.get(position - 1).endBytes;
     }
@@ -133,6 +174,9 @@ public final class SimulatedCartridge {
     void append(MemorySegment block) {
         boolean first = objects.isEmpty() || objects.getLast().isFilemark();
         long keep = keepsContents ? block.byteSize() : first ? Math.min(HEAD_BYTES, block.byteSize()) : 0;
+        while (keep >= HEAD_BYTES && MemorySegment.mismatch(block, keep - HEAD_BYTES, keep, ZEROS, 0, HEAD_BYTES) < 0) {
+            keep -= HEAD_BYTES;
+        }
         while (keep > 0 && block.get(ValueLayout.JAVA_BYTE, keep - 1) == 0) {
             keep--;
         }
@@ -146,6 +190,7 @@ public final class SimulatedCartridge {
         List<Recorded> tail = objects.subList(position, size());
         List<Recorded> cut = List.copyOf(tail);
         tail.clear();
+        flushed = Math.min(flushed, position);
         return cut;
     }
 }

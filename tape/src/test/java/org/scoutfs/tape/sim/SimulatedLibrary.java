@@ -123,11 +123,16 @@ public final class SimulatedLibrary implements ScsiDevice {
     /** An operator puts a cartridge into the first free slot. */
     public void insert(SimulatedCartridge cartridge) {
         Range slots = ranges.get(1);
-        for (int address = slots.first; slots.has(address); address++) {
-            if (at(address) == null) {
-                put(address, cartridge);
-                return;
+        lock.lock();
+        try {
+            for (int address = slots.first; slots.has(address); address++) {
+                if (at(address) == null) {
+                    put(address, cartridge);
+                    return;
+                }
             }
+        } finally {
+            lock.unlock();
         }
         throw new IllegalStateException("no slot is free for " + cartridge.barcode());
     }
@@ -143,6 +148,16 @@ public final class SimulatedLibrary implements ScsiDevice {
             }
             put(address, null);
             return address >= 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** As {@link #remove}, but one in a drive stays there. */
+    public boolean removeFromSlot(SimulatedCartridge cartridge) {
+        lock.lock();
+        try {
+            return driveAt(addressOf(cartridge)) == null && remove(cartridge);
         } finally {
             lock.unlock();
         }

@@ -77,6 +77,7 @@ final class Transport {
             Replies.pass(clock, Math.max(0, drainedNanos - clock.nanoTime()) + Timing.nanos(timing.flushSeconds()));
         }
         buffer.clear();
+        cartridge.flushed = cartridge.size();
         overwritten = List.of();
         streaming = false;
     }

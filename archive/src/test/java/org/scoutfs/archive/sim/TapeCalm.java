@@ -1,0 +1,128 @@
+package org.scoutfs.archive.sim;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.format.IndexMark;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.sim.SimulatedCartridge;
+import org.scoutfs.tape.sim.SimulatedDrive;
+
+/** As {@link Calm}, for a seed with tape. */
+final class TapeCalm {
+    private final World world;
+    private final VolumeLife life;
+    private final TapeRoom room;
+    private final Calm calm;
+    private final Machine first;
+
+    TapeCalm(World world, VolumeLife life) {
+        this.world = world;
+        this.life = life;
+        this.room = world.tape;
+        this.calm = new Calm(world, life);
+        this.first = life.machines.getFirst();
+    }
+
+    void run() throws Exception {
+        endFaults();
+        if (world.has(Feature.WISHES)) {
+            new SettledWishes(world, life, calm).run();
+        }
+        calm.awaitArchived();
+        archiveKnownChange();
+        room.tapeStores().forEach(this::requireFewCopies);
+        if (world.oneIn(4)) {
+            idle();
+        }
+        calm.stopAgents();
+        for (SimulatedStore store : world.stores) {
+            StoredTree.checkAll(world, store);
+        }
+        life.await(life.commands.release(false));
+        readAll();
+    }
+
+    private void endFaults() {
+        room.failAfter(0, null);
+        room.library.failAfter(0, null);
+        room.cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+        life.operator.errs = false;
+        first.processes.forEach(process -> process.killAfterSteps(Long.MAX_VALUE));
+        calm.endFaults();
+    }
+
+    /** A new agent writes what is new once, and nothing else. */
+    private void archiveKnownChange() throws Exception {
+        calm.stopAgents();
+        Map<TapeStore, Integer> before = new HashMap<>();
+        room.tapeStores().forEach(store -> before.put(store, store.pieces.size()));
+        life.cluster.run(() -> life.user.addFile(first.node.vfs()));
+        life.cluster.run(life.programs::sync);
+        life.agents.startAll(false);
+        calm.awaitArchived();
+        for (TapeStore store : room.tapeStores()) {
+            int copies = store.pieces.size() - before.get(store);
+            world.require(copies == 1, "%s has got %d copies for one new file", store, copies);
+        }
+    }
+
+    /** Contents are written once, and once more for each interruption at most. */
+    private void requireFewCopies(TapeStore store) {
+        Map<List<Object>, Integer> copies = new HashMap<>();
+        for (Set<TapePiece> pieces : store.pieces.values()) {
+            Member member = pieces.iterator().next().member();
+            List<Object> contents = List.of(member.file().inode(), member.file().dataVersion(), member.parts());
+            int count = copies.merge(contents, 1, Integer::sum);
+            world.require(count <= room.interruptions, "%s has %d copies of %s", store, count, member.file());
+        }
+    }
+
+    /** Within half an hour the robot has emptied the drives, and then nothing moves. */
+    private void idle() throws Exception {
+        long halfHour = TimeUnit.MINUTES.toNanos(30) / world.pace;
+        awaitNoRequests();
+        life.advance(halfHour);
+        long before = room.moves;
+        life.advance(halfHour);
+        world.require(room.moves == before, "an idle agent has sent %d commands that move tape", room.moves - before);
+        for (SimulatedDrive drive : room.drives) {
+            world.require(!room.hasRobot() || drive.cartridge() == null, "%s is idle and not unloaded", drive.name());
+        }
+        world.count(Event.IDLE_DRIVES);
+    }
+
+    /** Each file has its contents. For readers who come together, no cartridge is loaded twice. */
+    private void readAll() throws Exception {
+        Map<SimulatedCartridge, Integer> loads = new HashMap<>();
+        room.cartridges.values().forEach(cartridge -> loads.put(cartridge, cartridge.loads()));
+        Machine machine = world.any(life.machines);
+        calm.files().forEach(file -> life.programs.readUnchanged(machine, file));
+        life.agents.startAll(true);
+        life.await("all files are read", life.programs::areOver);
+        if (!world.damaged && !world.has(Feature.MANY_PARTS) && room.hasRobot()) {
+            loads.forEach((cartridge, before) -> world.require(
+                    cartridge.loads() - before <= 1,
+                    "%s was loaded %d times",
+                    cartridge.barcode(),
+                    cartridge.loads() - before));
+            world.count(Event.LOADS_COUNTED);
+        }
+        awaitNoRequests();
+    }
+
+    private void awaitNoRequests() throws Exception {
+        for (Node file : calm.files()) {
+            calm.poll(
+                    "the requests for " + file + " have ended",
+                    VolumeLife.PROGRESS_NANOS,
+                    () -> life.cluster.call(() -> VolumeLife.facts(first, file.ino)
+                            .marks(IndexMark.Kind.STAGE)
+                            .isEmpty()));
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.scoutfs.host.Simulation;
+import org.scoutfs.tape.sim.SimulatedCartridge;
+import org.scoutfs.tape.sim.SimulatedDrive.Fault;
+
+/** The steps of a {@link Turmoil} that befall drives and cartridges. Bad blocks are its own damage. */
+final class TapeFaults {
+    /** About as many as a batch has. */
+    private static final int MAX_STEPS = 80;
+
+    private static final List<Fault> OF_DRIVES =
+            List.of(Fault.RESET, Fault.POWER_FAILURE, Fault.WRITE_ERROR, Fault.LOST_ANSWER);
+
+    private final World world;
+    private final VolumeLife life;
+    private final TapeRoom room;
+
+    TapeFaults(World world, VolumeLife life) {
+        this.world = world;
+        this.life = life;
+        this.room = world.tape;
+    }
+
+    /** @param steps takes a weight and a step */
+    void addTo(BiConsumer<Integer, Simulation.Body> steps) {
+        steps.accept(room.has(TapeFeature.DEVICE_FAULTS) ? 10 : 0, this::failDevice);
+        steps.accept(room.has(TapeFeature.KILLS_AT_STEPS) ? 6 : 0, this::killAgent);
+        steps.accept(room.has(TapeFeature.STUCK) ? 3 : 0, this::jam);
+        steps.accept(room.has(TapeFeature.SHELF) && room.hasRobot() ? 5 : 0, this::shelve);
+        steps.accept(room.has(TapeFeature.FOREIGN) && room.hasRobot() ? 1 : 0, this::overwrite);
+        steps.accept(room.has(TapeFeature.LOSSES) ? 2 : 0, this::lose);
+        steps.accept(room.has(TapeFeature.OLD_RECORDS) ? 2 : 0, this::setRecordBack);
+    }
+
+    private void failDevice() {
+        if (room.hasRobot() && world.oneIn(5)) {
+            room.library.failAfter(world.random.nextInt(10), world.any(OF_DRIVES));
+            room.interruptions++;
+            world.count(Event.CHANGER_FAULT);
+        } else {
+            Fault fault = world.any(OF_DRIVES);
+            room.failAfter(world.random.nextInt(fault == Fault.WRITE_ERROR ? MAX_STEPS / 4 : MAX_STEPS), fault);
+        }
+    }
+
+    private void killAgent() {
+        ProcessLife agent = life.agents.on(life.machines.getFirst());
+        if (agent != null) {
+            agent.killAfterSteps(world.random.nextInt(MAX_STEPS));
+        }
+    }
+
+    /** Frees all cartridges, or makes one stick: mostly one in a drive. */
+    private void jam() {
+        room.cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+        SimulatedCartridge loaded = world.any(room.drives).cartridge();
+        if (!world.oneIn(3)) {
+            SimulatedCartridge stuck = loaded != null && world.oneIn(2) ? loaded : anyCartridge();
+            stuck.setStuck(true);
+            room.interruptions++;
+            world.count(Event.CARTRIDGE_STUCK);
+            world.note(stuck.barcode());
+        }
+    }
+
+    /** Mostly one with archives. */
+    private SimulatedCartridge anyCartridge() {
+        List<SimulatedCartridge> all = List.copyOf(room.cartridges.values());
+        List<SimulatedCartridge> used =
+                all.stream().filter(cartridge -> cartridge.filemarks() > 1).toList();
+        return world.any(used.isEmpty() || world.oneIn(4) ? all : used);
+    }
+
+    /** @return false if it is in a drive */
+    private boolean takeOut(SimulatedCartridge cartridge) throws Exception {
+        room.interruptions++;
+        return life.cluster.call(() -> {
+            if (room.hasRobot()) {
+                return room.library.removeFromSlot(cartridge) || room.library.addressOf(cartridge) < 0;
+            }
+            return !room.isInDrive(cartridge);
+        });
+    }
+
+    private void shelve() throws Exception {
+        SimulatedCartridge cartridge = anyCartridge();
+        if (takeOut(cartridge)) {
+            world.count(Event.CARTRIDGE_SHELVED);
+            world.note(cartridge.barcode());
+        }
+    }
+
+    /** Another program has taken a cartridge that had only its label. */
+    private void overwrite() throws Exception {
+        SimulatedCartridge cartridge = world.any(List.copyOf(room.cartridges.values()));
+        if (takeOut(cartridge)) {
+            boolean empty = cartridge.size() == 2;
+            SimulatedCartridge back = empty ? room.foreign(cartridge.barcode()) : cartridge;
+            life.cluster.run(() -> room.library.insert(back));
+            if (empty) {
+                world.count(Event.CARTRIDGE_OVERWRITTEN);
+            }
+        }
+    }
+
+    private void lose() throws Exception {
+        SimulatedCartridge cartridge = anyCartridge();
+        for (TapeStore store : room.tapeStores()) {
+            if (store.owns(cartridge.barcode()) && room.cartridges.size() > 2 && takeOut(cartridge)) {
+                room.cartridges.remove(cartridge.barcode());
+                store.noteDamage(cartridge.barcode(), _ -> true);
+                world.count(Event.CARTRIDGE_LOST);
+                world.note(cartridge.barcode());
+            }
+        }
+    }
+
+    /** As if it came from a backup. Files name archives that the record does not know. */
+    private void setRecordBack() throws IOException {
+        TapeStore store = world.any(room.tapeStores());
+        String barcode = anyCartridge().barcode();
+        List<byte[]> records = store.records.get(barcode);
+        if (records != null && records.size() > 1) {
+            life.machines.getFirst().processes.forEach(ProcessLife::kill);
+            store.objects.put(TapeStore.RECORDS + barcode, world.any(records));
+            world.count(Event.CARTRIDGE_RECORD_WENT_BACK);
+            world.note(barcode);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.CartridgeRecords;
+import org.scoutfs.archive.jobs.LabelJob;
+import org.scoutfs.archive.jobs.LibraryJobs;
+import org.scoutfs.host.HostThreads;
+import org.scoutfs.tape.sim.SimulatedCartridge;
+import org.scoutfs.tape.sim.SimulatedDrive;
+import org.scoutfs.tape.sim.SimulatedLibrary;
+
+/** The person at the library. Does only what the product has asked for, and takes up to two minutes for it. */
+final class TapeOperator {
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** Whether the wrong cartridge is fetched now and then. */
+    boolean errs = true;
+
+    private final World world;
+    private final VolumeLife life;
+    private final TapeRoom room;
+    private final HostThreads threads;
+    private @Nullable ProcessLife command;
+    private boolean stopped;
+    private boolean running;
+
+    TapeOperator(World world, VolumeLife life) {
+        this.world = world;
+        this.life = life;
+        this.room = world.tape;
+        this.threads = life.cluster.simulation.host(1).threads();
+    }
+
+    void start() {
+        stopped = false;
+        running = true;
+        threads.virtual("operator", () -> {
+            try {
+                while (!stopped) {
+                    work();
+                    room.clock.sleep(world.random.nextLong(MAX_PAUSE_NANOS));
+                }
+            } catch (Exception e) {
+                world.found(e);
+            } finally {
+                running = false;
+            }
+        });
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    boolean isOver() {
+        return !running;
+    }
+
+    private void work() throws Exception {
+        for (TapeStore store : List.copyOf(room.exhausted)) {
+            label(store);
+        }
+        for (String barcode : List.copyOf(room.asked)) {
+            SimulatedCartridge cartridge = room.cartridges.get(barcode);
+            if (cartridge == null) {
+                room.asked.remove(barcode);
+                giveUp(barcode);
+            } else if (room.hasRobot()) {
+                room.asked.remove(barcode);
+                putIntoLibrary(cartridge);
+            } else {
+                putIntoDrive(cartridge);
+            }
+        }
+    }
+
+    private void putIntoLibrary(SimulatedCartridge cartridge) {
+        if (room.library.addressOf(cartridge) >= 0) {
+            return;
+        }
+        world.count(Event.CARTRIDGE_INSERTED);
+        world.note(cartridge.barcode());
+        boolean mailSlotIsFree = room.cartridges.values().stream()
+                .noneMatch(other -> room.library.addressOf(other) == SimulatedLibrary.MAIL_SLOT);
+        if (mailSlotIsFree && world.oneIn(2)) {
+            room.library.put(SimulatedLibrary.MAIL_SLOT, cartridge);
+        } else {
+            room.library.insert(cartridge);
+        }
+    }
+
+    /** Only when the product has ejected what was in it. */
+    private void putIntoDrive(SimulatedCartridge cartridge) {
+        SimulatedDrive drive = room.drives.getFirst();
+        if (!drive.isThreaded()) {
+            boolean wrong = errs && world.oneIn(8);
+            SimulatedCartridge fetched = wrong ? world.any(List.copyOf(room.cartridges.values())) : cartridge;
+            world.count(wrong ? Event.WRONG_CARTRIDGE_INSERTED : Event.CARTRIDGE_INSERTED);
+            world.note(fetched.barcode());
+            drive.remove();
+            drive.insert(fetched);
+        }
+        if (drive.isThreaded() && cartridge.equals(drive.cartridge())) {
+            room.asked.remove(cartridge.barcode());
+        }
+    }
+
+    /** Until the store has a cartridge with room. */
+    private void label(TapeStore store) throws IOException {
+        CartridgeRecords records = store.data().cartridges();
+        if (records.all().stream().anyMatch(record -> record.state() == CartridgeRecord.State.OPEN)) {
+            room.exhausted.remove(store);
+        } else if (room.hasRobot()) {
+            List<String> barcodes = new ArrayList<>();
+            for (SimulatedCartridge blank : store.unlabelled(3)) {
+                putIntoLibrary(blank);
+                barcodes.add(blank.barcode());
+            }
+            run(store, LabelJob.KIND, barcodes, Event.CARTRIDGES_LABELLED);
+        } else {
+            SimulatedDrive drive = room.drives.getFirst();
+            SimulatedCartridge blank = store.unlabelled(1).getFirst();
+            if (!drive.isThreaded()) {
+                drive.remove();
+                drive.insert(blank);
+            }
+            if (blank.equals(drive.cartridge())) {
+                run(store, LabelJob.KIND, List.of(blank.barcode()), Event.CARTRIDGES_LABELLED);
+            } else {
+                run(store, LibraryJobs.EXPORT, List.of(drive.cartridge().barcode()), Event.CARTRIDGE_EXPORTED);
+            }
+        }
+    }
+
+    /** One command at a time. */
+    private void run(TapeStore store, String kind, List<String> arguments, Event event) {
+        boolean powered = !stopped && life.machines.stream().noneMatch(machine -> machine.node.isCut());
+        if (powered && (command == null || command.isEnded())) {
+            world.count(event);
+            command = TapeCommands.start(world, life, store, kind, arguments);
+        }
+    }
+
+    private void giveUp(String barcode) throws Exception {
+        killAgent();
+        for (TapeStore store : room.tapeStores()) {
+            if (store.owns(barcode)) {
+                CartridgeRecords records = store.data().cartridges();
+                records.put(records.get(barcode).atLeast(CartridgeRecord.State.LOST));
+                world.count(Event.CARTRIDGE_GIVEN_UP);
+            }
+        }
+    }
+
+    private void killAgent() {
+        for (Machine machine : life.machines) {
+            ProcessLife agent = life.agents.on(machine);
+            if (agent != null) {
+                agent.kill();
+                life.agents.start(machine, false);
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package org.scoutfs.archive.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.sim.Scenario;
+
+/** See docs/dev/simulation.md#with-tape. */
+@ExtendWith(QuietEngine.class)
+class TapeSimulationTest {
+    /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
+    private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 25);
+
+    private static final long FIRST = Long.getLong("scoutfs.seed", 1);
+
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1})
+    void aSeedFindsNothingAndRepeatsExactly(long seed) {
+        assertThat(ArchiveSimulation.runWithTape(seed, dir, Scenario.SILENT))
+                .isEqualTo(ArchiveSimulation.runWithTape(seed, dir, Scenario.SILENT));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRangeOfSeedsFindsNothingAndHasAllEvents() {
+        Set<Event> occurred =
+                SeedRange.run(FIRST, ROUNDS, (seed, log) -> ArchiveSimulation.runWithTape(seed, dir, log));
+        if (ROUNDS >= 200) {
+            assertThat(occurred).containsAll(Event.ofTape());
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package org.scoutfs.archive.sim;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.TapeData;
+import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Limits;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.sim.SimulatedCartridge;
+
+/** A tape store. The simulation reads its copies straight off the cartridges, and only what a drive has confirmed. */
+final class TapeStore extends SimulatedStore {
+    static final String RECORDS = "tape/cartridges/";
+
+    private static final int MIB = 1 << 20;
+
+    final TapeSettings settings;
+
+    /** All members that the store was ever told of, by the origin of their copy. */
+    final Map<Address, Set<TapePiece>> pieces = new LinkedHashMap<>();
+
+    /** What the warm place has had for each cartridge, the present one last. */
+    final SortedMap<String, List<byte[]>> records = new TreeMap<>();
+
+    private final TapeRoom room;
+    private final String prefix;
+    private final Set<Address> damaged = new HashSet<>();
+    private int made;
+
+    TapeStore(World world, int id, long fsid, TapeSettings settings) throws IOException {
+        super(world, id, fsid, settings);
+        this.room = world.tape;
+        this.settings = settings;
+        this.prefix = String.valueOf((char) ('A' + id - 1));
+        world.note(this + " " + settings);
+    }
+
+    /** Archives and batches of one file, of a few, or of all that wait. */
+    static TapeSettings drawSettings(World world, String library) {
+        List<Long> sizes = List.of(1L, 20_000L, 60_000L, 32L * MIB);
+        Limits limits = new Limits(
+                ArchiveStore.PART_BYTES,
+                ArchiveStore.PART_BYTES,
+                world.any(sizes),
+                world.any(sizes),
+                1 + world.random.nextInt(4));
+        int blockBytes = hasLargeFiles(world) ? 256 << 10 : world.any(List.of(4 << 10, 16 << 10));
+        return new TapeSettings(TapeRoom.HOST, library, limits, world.any(List.of(0, 60, 300)), blockBytes, Set.of());
+    }
+
+    private static boolean hasLargeFiles(World world) {
+        return world.has(Feature.MANY_PARTS) || world.has(Feature.LARGE_FILES);
+    }
+
+    /** With room for a few batches. Some end right behind the early warning. */
+    SimulatedCartridge blank() {
+        long warning = settings.blockBytes() + world.random.nextLong(hasLargeFiles(world) ? 12 * MIB : 500_000);
+        long rest = world.oneIn(4) ? 2L * settings.blockBytes() : 8 * MIB;
+        SimulatedCartridge cartridge =
+                new SimulatedCartridge("%s%03d".formatted(prefix, made++), warning, warning + rest);
+        room.add(cartridge);
+        return cartridge;
+    }
+
+    /** So many that it has no record of: those of a command that has failed, then new ones. */
+    List<SimulatedCartridge> unlabelled(int count) {
+        List<SimulatedCartridge> found = new ArrayList<>(room.cartridges.values().stream()
+                .filter(one -> owns(one.barcode()) && !room.foreign.contains(one))
+                .filter(one -> !records.containsKey(one.barcode()))
+                .limit(count)
+                .toList());
+        while (found.size() < count) {
+            found.add(blank());
+        }
+        return found;
+    }
+
+    boolean owns(String barcode) {
+        return barcode.matches(prefix + "\\d+");
+    }
+
+    /** As it is in the warm place now. */
+    TapeData data() {
+        return new TapeData(objects, direct().id());
+    }
+
+    @Override
+    void changed(String object) throws IOException {
+        super.changed(object);
+        if (!object.startsWith("tape/")) {
+            return;
+        }
+        forgetCopies();
+        if (objects.info(object) == null) {
+            return;
+        }
+        if (object.startsWith(TapeData.ARCHIVES)) {
+            indexed(Address.parse(object.substring(TapeData.ARCHIVES.length()) + "@0"));
+        } else if (object.startsWith(RECORDS)) {
+            String barcode = object.substring(RECORDS.length());
+            records.computeIfAbsent(barcode, _ -> new ArrayList<>()).add(objects.get(object));
+            if (data().cartridges().get(barcode).state() == CartridgeRecord.State.SUSPECT) {
+                world.count(Event.CARTRIDGE_SUSPECT);
+            }
+        }
+    }
+
+    private void indexed(Address at) throws IOException {
+        SimulatedCartridge cartridge = room.cartridges.get(at.barcode());
+        world.require(owns(at.barcode()), "%s has written on %s", this, at.barcode());
+        world.require(
+                cartridge == null || at.fileNumber() < cartridge.confirmedFiles(),
+                "%s gets the index of %s, which no drive has confirmed",
+                this,
+                at.archive());
+        Archive archive = data().archive(at);
+        for (Member member : archive.members()) {
+            Address address = new Address(at.barcode(), at.labelling(), at.fileNumber(), member.offset());
+            Address origin = Objects.requireNonNullElse(member.origin(), address);
+            if (member.isVoid()) {
+                world.count(Event.VOID_MEMBER);
+            } else if (member.file().kind() == SourceFile.Kind.USER) {
+                pieces.computeIfAbsent(origin, _ -> new LinkedHashSet<>())
+                        .add(new TapePiece(address, archive.place(), member));
+                if (member.piece() > 0 && !origin.barcode().equals(at.barcode())) {
+                    world.count(Event.FILE_CROSSES_CARTRIDGES);
+                }
+            }
+        }
+        if (cartridge == null) {
+            noteDamage(at.barcode(), _ -> true);
+        }
+    }
+
+    @Override
+    StoredObject open(ArchiveStore store, Place place) throws IOException {
+        return store.open(place, (_, _, piece, part, to) -> {
+            if (!peek(piece, part, to)) {
+                throw new DamagedObjectException(piece.address() + " cannot be read");
+            }
+        });
+    }
+
+    private boolean peek(TapePiece piece, Member.Part part, MemorySegment to) {
+        Member member = piece.member();
+        SimulatedCartridge cartridge = room.cartridges.get(piece.address().barcode());
+        long offset = member.offset() + (long) member.parts().indexOf(part) * member.partBytes();
+        return cartridge != null
+                && cartridge.peek(piece.address().fileNumber(), offset, to.asSlice(0, member.bytesOf(part)));
+    }
+
+    /** Any block of an archive that has a piece of the copy, or its filemark, or the label before it. */
+    @Override
+    void damage(ArchiveRecord record) throws IOException {
+        TapePiece piece = world.any(data().pieces(TapeObject.origin(record.place())));
+        Address at = piece.address();
+        SimulatedCartridge cartridge = room.cartridges.get(at.barcode());
+        long block = world.oneIn(3)
+                ? world.random.nextLong(piece.archive().blocks() + 1)
+                : piece.member().offset() / settings.blockBytes();
+        // without a robot, only the label says which cartridge it is
+        boolean label = room.hasRobot() && world.oneIn(10);
+        cartridge.damage(label ? 0 : cartridge.positionOf(at.fileNumber()) + block);
+        world.count(Event.BAD_BLOCK);
+        world.note(label ? "the label of " + at.barcode() : "block " + block + " of " + at.archive());
+        noteDamage(at.barcode(), other -> {
+            long from = other.member().offset();
+            return !label
+                    && other.address().archive().equals(at.archive())
+                    && from / settings.blockBytes() <= block
+                    && block * settings.blockBytes() < from + other.member().storedBytes();
+        });
+    }
+
+    /** Some pieces on a cartridge cannot be read any more. */
+    void noteDamage(String barcode, Predicate<TapePiece> hit) {
+        pieces.forEach((origin, all) -> {
+            if (all.stream().anyMatch(piece -> piece.address().barcode().equals(barcode) && hit.test(piece))) {
+                damaged.add(origin);
+            }
+        });
+        world.damaged = true;
+        room.interruptions++;
+        forgetCopies();
+    }
+
+    @Override
+    boolean wasDamaged(ArchiveRecord record) {
+        return damaged.contains(TapeObject.origin(record.place())) || super.wasDamaged(record);
+    }
+
+    /** A release does not read the tape. */
+    @Override
+    boolean wasDamagedSince(ArchiveRecord record, long nanos) {
+        return wasDamaged(record);
+    }
+}

@@ -37,7 +37,7 @@ class AppFloorsTest {
             "app.control app.mounted archive.catalog archive.tape",
             "app.mount archive.volume",
             "archive.record archive.ask archive.report",
-            "archive.rules",
+            "archive.rules archive.rebuild",
             "archive.stage archive.release archive.review archive.prune",
             "archive.jobs",
             "archive.copy archive.restore",

@@ -157,7 +157,7 @@ final class AgentSession implements AutoCloseable {
         StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
         CatalogWork catalog = new CatalogWork(volume, work, host, log);
         if (store.isTape()) {
-            tape.add(work, host);
+            tape.add(work, catalog, host);
         }
         works.add(work);
         catalogs.add(catalog);
@@ -372,15 +372,29 @@ final class AgentSession implements AutoCloseable {
                 log.problem("the store " + work.store().location() + " lacks the last changes: " + Reason.of(e));
             }
         }
+        tape.saveCatalogs(late);
     }
 
     private boolean once() throws FsException, IOException, InterruptedException {
         boolean archived = works.isEmpty() || archiveOnce();
         boolean staged = recalls.once();
+        archived &= catalogsToTape();
         threads.requireAlive();
         reports.forEach(StoreReport::save);
         log.info(log.summary());
         return archived && staged && !threads.isEnding();
+    }
+
+    /** With the records of all stores, and what was released and staged: else the next run would move tape for that. */
+    private boolean catalogsToTape() throws FsException, InterruptedException {
+        boolean complete = true;
+        for (int i = 0; i < works.size() && options.catalogMs() > 0; i++) {
+            if (works.get(i).store().isTape()) {
+                volume.sync();
+                complete &= catalogs.get(i).turn(() -> {}, threads::isEnding);
+            }
+        }
+        return tape.awaitCatalogs() && complete;
     }
 
     private boolean archiveOnce() throws FsException, IOException, InterruptedException {

@@ -11,6 +11,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.BusyNames;
+import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -48,6 +49,9 @@ final class CatalogWork implements AutoCloseable {
     private BooleanSupplier stop = () -> false;
     private UnsavedFiles unsaved;
 
+    /** Of a tape store. */
+    private volatile @Nullable TapeCatalog onTape;
+
     /** Whether the next state has to be complete, and need no earlier segment. */
     private volatile boolean rebuild;
 
@@ -75,7 +79,13 @@ final class CatalogWork implements AutoCloseable {
 
     /** Lines of a name and a value: when the latest state was, and what the catalog has cost. Any thread. */
     String status() {
-        return status;
+        TapeCatalog tape = onTape;
+        return tape == null ? status : status + tape.status();
+    }
+
+    /** Before the first turn. */
+    void copyTo(TapeCatalog tape) {
+        onTape = tape;
     }
 
     /**
@@ -156,25 +166,20 @@ final class CatalogWork implements AutoCloseable {
             kept.startAt(Integer.MAX_VALUE);
         }
         unsaved = new UnsavedFiles(store, busyNames);
+        TapeCatalog tape = onTape;
+        long records = tape == null ? 0 : tape.records();
         CatalogKeeper.Read read = kept.read();
         if (!unsaved.changed().isEmpty()) {
             // so that the state has the contents of as many of its files as can be had at once
             work.archiver().hint(unsaved.changed());
             flush.run();
+            records = tape == null ? 0 : tape.records();
             read = kept.read();
         }
         if (read == CatalogKeeper.Read.CHANGED) {
             unsaved.saveBusyNames(kept);
             work.history().confirm();
-            CatalogState state = kept.publish();
-            CatalogKeeper.Costs costs = kept.costs();
-            status = String.format(
-                    Locale.ROOT,
-                    "catalog_time %d\ncatalog_records %d\ncatalog_bytes %d\ncatalog_ms %d\n",
-                    state.unixSeconds(),
-                    costs.records(),
-                    costs.bytes(),
-                    costs.nanos() / 1_000_000);
+            status = status(kept.publish(), kept.costs());
             if (complete) {
                 rebuild = false;
                 catalog.rebuilt();
@@ -182,7 +187,24 @@ final class CatalogWork implements AutoCloseable {
                 log.info("wrote a complete new state of the catalog in " + store.location());
             }
         }
+        CatalogState latest = kept.latest();
+        if (latest != null && status.isEmpty()) {
+            status = status(latest, kept.costs());
+        }
+        if (tape != null && read != CatalogKeeper.Read.INCOMPLETE) {
+            tape.latestIs(latest, records);
+        }
         return read != CatalogKeeper.Read.INCOMPLETE;
+    }
+
+    private static String status(CatalogState state, CatalogKeeper.Costs costs) {
+        return String.format(
+                Locale.ROOT,
+                "catalog_time %d\ncatalog_records %d\ncatalog_bytes %d\ncatalog_ms %d\n",
+                state.unixSeconds(),
+                costs.records(),
+                costs.bytes(),
+                costs.nanos() / 1_000_000);
     }
 
     private @Nullable CatalogKeeper open() throws FsException, IOException, InterruptedException {

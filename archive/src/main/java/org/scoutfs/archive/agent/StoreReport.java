@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -66,8 +67,10 @@ final class StoreReport {
                     + catalog.get()
                     + log.countLines()
                     + log.troubles()
-                            .lines(key ->
-                                    key == store.id() || key == ~store.id() || key == TapeCopies.troubleKey(store));
+                            .lines(key -> key == store.id()
+                                    || key == ~store.id()
+                                    || key == TapeCopies.troubleKey(store)
+                                    || key == TapeCatalog.troubleKey(store));
             String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
                 store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);

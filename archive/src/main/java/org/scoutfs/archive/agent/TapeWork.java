@@ -3,8 +3,13 @@ package org.scoutfs.archive.agent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.jobs.JobRunner;
 import org.scoutfs.archive.jobs.JobSite;
@@ -41,6 +46,9 @@ final class TapeWork {
     private final boolean hasDrives;
     private final boolean once;
 
+    /** Those whose threads have not ended. */
+    private final Set<Writer> turning = ConcurrentHashMap.newKeySet();
+
     /** How often recalls were polled, and found nothing that goes on by itself. */
     private final AtomicLong idlePolls = new AtomicLong();
 
@@ -74,10 +82,11 @@ final class TapeWork {
     }
 
     /** Before {@link #start}, for each tape store that this agent may archive into. */
-    void add(StoreWork work, Host host) {
+    void add(StoreWork work, CatalogWork catalog, Host host) {
         JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, log::info);
         JobRunner jobs = new JobRunner(site, work.store(), () -> threads.isEnding() || !work.isHeld());
         writers.add(new Writer(work, work.archiver().writeTo(libraries, host), jobs));
+        catalog.copyTo(writers.getLast().copies.catalog());
     }
 
     private boolean isHeld(ArchiveStore store) {
@@ -86,6 +95,7 @@ final class TapeWork {
 
     void start() {
         for (Writer writer : writers) {
+            turning.add(writer);
             threads.start("archive-tape", () -> write(writer));
             if (!once) {
                 threads.start("archive-jobs", () -> runJobs(writer));
@@ -101,6 +111,7 @@ final class TapeWork {
             writer.copies.turn(() -> threads.isEnding() || !writer.work.isHeld());
             threads.pause(pollMs);
         }
+        turning.remove(writer);
     }
 
     private void runJobs(Writer writer) throws InterruptedException {
@@ -160,6 +171,57 @@ final class TapeWork {
             threads.pause(Long.MAX_VALUE, () -> idlePolls.get() >= polls);
         }
         return recalls.isComplete();
+    }
+
+    /** Waits until the latest state of each store is on tape. @return whether all are */
+    boolean awaitCatalogs() throws InterruptedException {
+        writers.forEach(writer -> writer.copies.catalog().hurry());
+        boolean all = true;
+        for (Writer writer : writers) {
+            TapeCatalog catalog = writer.copies.catalog();
+            try {
+                while (!catalog.isCurrent()
+                        && catalog.unreadable() == null
+                        && writer.work.isHeld()
+                        && !threads.isEnding()) {
+                    writer.copies.requireProgress();
+                    threads.pause(pollMs);
+                }
+            } catch (IOException e) {
+                log.problem("the latest state is not on tape: " + Reason.of(e));
+            }
+            all &= catalog.isCurrent();
+        }
+        return all;
+    }
+
+    /** After a stop. A drive cannot be interrupted, so each store gets a thread that may be left behind. */
+    void saveCatalogs(BooleanSupplier late) throws InterruptedException {
+        AtomicInteger running = new AtomicInteger();
+        for (Writer writer : writers) {
+            if (writer.work.isHeld()
+                    && !turning.contains(writer)
+                    && !writer.copies.catalog().isCurrent()) {
+                writer.copies.catalog().hurry();
+                running.incrementAndGet();
+                threads.start("archive-tape", () -> {
+                    try {
+                        writer.copies.turnOfCatalog(late);
+                    } finally {
+                        running.decrementAndGet();
+                    }
+                });
+            }
+        }
+        while (running.get() > 0 && !late.getAsBoolean()) {
+            staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
+        }
+        for (Writer writer : writers) {
+            if (writer.work.isHeld() && !writer.copies.catalog().isCurrent()) {
+                log.info("the tapes of " + writer.work.store().location()
+                        + " lack the latest state of the catalog; the next agent writes it");
+            }
+        }
     }
 
     /** Whether a writer has not yet confirmed what it has begun. */

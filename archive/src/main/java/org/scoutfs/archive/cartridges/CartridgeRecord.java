@@ -1,6 +1,11 @@
 package org.scoutfs.archive.cartridges;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.scoutfs.host.WallTime;
@@ -27,6 +32,8 @@ public record CartridgeRecord(
         FULL,
         /** A read has failed. Other copies are preferred, and no file is released by a copy on it. */
         SUSPECT,
+        /** After a rebuild of the warm place: it was not read to its end, so what it has is not known. */
+        UNSEEN,
         /** An administrator has given it up: its copies count as damaged. */
         LOST
     }
@@ -45,8 +52,9 @@ public record CartridgeRecord(
         return label.barcode();
     }
 
+    /** Whether it is known to have no archive. */
     public boolean isEmpty() {
-        return last.fileNumber() == 0;
+        return last.fileNumber() == 0 && state != State.UNSEEN;
     }
 
     /** Unchanged for an archive that is not behind the last. */
@@ -65,6 +73,29 @@ public record CartridgeRecord(
 
     public CartridgeRecord failed(String why) {
         return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why);
+    }
+
+    /** With an empty line behind each. */
+    public static byte[] encodeAll(List<CartridgeRecord> records) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (CartridgeRecord record : records) {
+            all.writeBytes(record.encode());
+            all.write('\n');
+        }
+        return all.toByteArray();
+    }
+
+    /** Leaves out those that it does not understand. */
+    public static List<CartridgeRecord> decodeAll(byte[] bytes) {
+        List<CartridgeRecord> records = new ArrayList<>();
+        for (String one : new String(bytes, UTF_8).split("(?<=\n)\n", -1)) {
+            try {
+                records.add(decode(one.getBytes(UTF_8)));
+            } catch (IllegalArgumentException e) {
+                // also what is behind the last
+            }
+        }
+        return records;
     }
 
     byte[] encode() {

@@ -25,7 +25,7 @@ public record TapeSettings(
         String host, String library, Limits limits, long waitSeconds, int blockBytes, Set<String> drained) {
     public static final long DEFAULT_WAIT_SECONDS = 1800;
 
-    private static final String NAME = "tape/settings";
+    public static final String NAME = "tape/settings";
 
     public TapeSettings {
         drained = Collections.unmodifiableSet(new TreeSet<>(drained));
@@ -52,27 +52,32 @@ public record TapeSettings(
 
     public static TapeSettings read(ObjectStorage storage) throws IOException {
         try {
-            Fields fields = Fields.decode(storage.get(NAME));
-            return new TapeSettings(
-                    fields.text("host"),
-                    fields.text("library"),
-                    new Limits(
-                            Limits.DEFAULT.partBytes(),
-                            fields.number("piece_bytes"),
-                            fields.number("archive_bytes"),
-                            fields.number("batch_bytes"),
-                            (int) fields.number("ring_blocks")),
-                    fields.number("wait_seconds"),
-                    (int) fields.number("block_bytes"),
-                    Arrays.stream(fields.text("drained").split(",", -1))
-                            .filter(serial -> !serial.isEmpty())
-                            .collect(Collectors.toSet()));
+            return decode(storage.get(NAME));
         } catch (NoSuchFileException | IllegalArgumentException e) {
             throw new IOException(
                     storage.location() + "/" + NAME + " is missing or damaged: run 'scoutfs tape attach' on the host"
                             + " that has the drives",
                     e);
         }
+    }
+
+    /** @throws IllegalArgumentException if it is damaged */
+    public static TapeSettings decode(byte[] object) {
+        Fields fields = Fields.decode(object);
+        return new TapeSettings(
+                fields.text("host"),
+                fields.text("library"),
+                new Limits(
+                        Limits.DEFAULT.partBytes(),
+                        fields.number("piece_bytes"),
+                        fields.number("archive_bytes"),
+                        fields.number("batch_bytes"),
+                        (int) fields.number("ring_blocks")),
+                fields.number("wait_seconds"),
+                (int) fields.number("block_bytes"),
+                Arrays.stream(fields.text("drained").split(",", -1))
+                        .filter(serial -> !serial.isEmpty())
+                        .collect(Collectors.toSet()));
     }
 
     public void write(ObjectStorage storage) throws IOException {

@@ -77,6 +77,11 @@ public final class CatalogKeeper implements AutoCloseable {
         return costs;
     }
 
+    /** What the next state builds on; null if it is not known. All threads. */
+    public @Nullable CatalogState latest() {
+        return latest;
+    }
+
     /** States with a lower number are no base for the next one: it is complete if there is no other. */
     public void startAt(int number) throws IOException {
         close();
@@ -149,8 +154,8 @@ public final class CatalogKeeper implements AutoCloseable {
     private CatalogUpdate begin() throws FsException, IOException {
         CatalogState base = latest;
         if (base == null) {
-            base = soundBase();
             digests.clear();
+            base = soundBase();
             changed = base == null;
             seq = base == null ? 0 : base.seq();
             publishing.lock();
@@ -171,7 +176,13 @@ public final class CatalogKeeper implements AutoCloseable {
             return null;
         }
         try {
-            CatalogInode before = catalog.lookup(base).inode(ROOT);
+            CatalogLookup lookup = catalog.lookup(base);
+            CatalogInode before = lookup.inode(ROOT);
+            // each read gives it: else each start of an agent would make a state
+            CatalogRecord rules = lookup.record(0, Kind.VOLUME, 1);
+            if (rules != null) {
+                boolean _ = digests.isSame(rules);
+            }
             rootEssence = before == null ? new byte[0] : essence(before);
             return base;
         } catch (DamagedObjectException e) {

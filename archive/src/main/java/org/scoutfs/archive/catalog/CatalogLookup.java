@@ -42,7 +42,8 @@ public final class CatalogLookup {
         return readers;
     }
 
-    private @Nullable CatalogRecord record(long ino, Kind kind, long part) throws IOException {
+    @Nullable
+    CatalogRecord record(long ino, Kind kind, long part) throws IOException {
         CatalogRecord key = RecordKeys.of(ino, kind, part);
         for (Segment segment : newestFirst) {
             CatalogRecord record = readers.open(segment).get(key);

@@ -139,7 +139,7 @@ public final class Archiver implements AutoCloseable {
 
     /** Needed before the first pass into a tape store. The caller gives the writer a thread. */
     public TapeCopies writeTo(Libraries libraries, Host host) {
-        tape = new TapeCopies(store, staging, files, threads, libraries, host);
+        tape = new TapeCopies(store, staging, files, threads, libraries, options.once(), host);
         return tape;
     }
 
@@ -314,6 +314,10 @@ public final class Archiver implements AutoCloseable {
             }
         }
         batches.record(written, this::take);
+        if (tape != null && !written.isEmpty()) {
+            volume.sync();
+            tape.catalog().recorded();
+        }
         return some.size() == TAPE_RECORDS;
     }
 

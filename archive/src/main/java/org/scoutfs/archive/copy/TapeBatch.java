@@ -53,6 +53,7 @@ final class TapeBatch implements AutoCloseable {
     private final FileArchiver files;
     private final TapeQueue queue;
     private final ExecutorService threads;
+    private final TapeCatalog catalog;
     private final BooleanSupplier stop;
     private final Map<Long, Pieces> begun;
     private final Arena arena = Arena.ofConfined();
@@ -80,6 +81,7 @@ final class TapeBatch implements AutoCloseable {
             FileArchiver files,
             TapeQueue queue,
             ExecutorService threads,
+            TapeCatalog catalog,
             Map<Long, Pieces> begun,
             BooleanSupplier stop) {
         this.volume = staging.volume();
@@ -88,6 +90,7 @@ final class TapeBatch implements AutoCloseable {
         this.files = files;
         this.queue = queue;
         this.threads = threads;
+        this.catalog = catalog;
         this.begun = begun;
         this.stop = stop;
     }
@@ -181,6 +184,7 @@ final class TapeBatch implements AutoCloseable {
     private Result add(CartridgeWriter writer, Named file, VolumeFile.State state, TapeContents contents)
             throws FsException, IOException {
         long ino = file.item.ino();
+        catalog.writeIfNeeded(writer, stop);
         if (begun.containsKey(ino)) {
             // going on reads all that is on tape already: not with each attempt that finds no cartridge or drive
             writer.cartridge();

@@ -32,6 +32,7 @@ public final class TapeCopies {
 
     final TapeQueue queue;
 
+    private final TapeCatalog catalog;
     private final ArchiveStore store;
     private final Staging staging;
     private final FileArchiver files;
@@ -55,6 +56,7 @@ public final class TapeCopies {
             FileArchiver files,
             ExecutorService threads,
             Libraries libraries,
+            boolean once,
             Host host) {
         this.store = store;
         this.staging = staging;
@@ -64,12 +66,17 @@ public final class TapeCopies {
         this.host = host;
         this.log = staging.log();
         this.queue = new TapeQueue(host.clock(), libraries.settings(store));
+        this.catalog = new TapeCatalog(store, libraries.settings(store), once, host, log);
         this.notBeforeNanos = host.clock().nanoTime();
     }
 
     /** Under which its failures are reported as those of a store. */
     public static long troubleKey(ArchiveStore store) {
         return store.id() ^ 1;
+    }
+
+    public TapeCatalog catalog() {
+        return catalog;
     }
 
     /** Files that wait for tape, or for their records. Any thread. */
@@ -83,17 +90,33 @@ public final class TapeCopies {
     }
 
     /**
-     * Writes if a batch is due. A failure is reported, and a later turn tries again.
+     * Writes if a batch or the catalog is due. A failure is reported, and a later turn tries again.
      *
      * @param stop when true, what was written is confirmed, and the turn ends
      */
     public void turn(BooleanSupplier stop) {
-        if (host.clock().nanoTime() - notBeforeNanos < 0 || !queue.isDue(flushing) || stop.getAsBoolean()) {
+        turn(queue.isDue(flushing), stop);
+    }
+
+    /** As {@link #turn}, and leaves the files in their queue. */
+    public void turnOfCatalog(BooleanSupplier stop) {
+        turn(false, stop);
+    }
+
+    private void turn(boolean filesAreDue, BooleanSupplier stop) {
+        if (host.clock().nanoTime() - notBeforeNanos < 0 || stop.getAsBoolean()) {
             return;
         }
-        writing = true;
         try {
-            write(stop);
+            if (!filesAreDue && !catalog.isDue(false)) {
+                // the failure was that of a copy of the catalog which is no longer needed
+                if (failure != null && queue.size() == 0) {
+                    recovered();
+                }
+                return;
+            }
+            writing = true;
+            write(filesAreDue, stop);
             recovered();
         } catch (IOException e) {
             failed(e, stop);
@@ -104,15 +127,19 @@ public final class TapeCopies {
         }
     }
 
-    private void write(BooleanSupplier stop) throws FsException, IOException {
-        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, threads, begun, stop);
+    private void write(boolean withFiles, BooleanSupplier stop) throws FsException, IOException {
+        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, threads, catalog, begun, stop);
                 CartridgeWriter writer = new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
                     batch.confirmed(label, archive);
                     recovered();
                 })) {
-            do {
-                batch.writeRound(writer);
-            } while (queue.hasMore(flushing) && !stop.getAsBoolean());
+            if (withFiles) {
+                do {
+                    batch.writeRound(writer);
+                } while (queue.hasMore(flushing) && !stop.getAsBoolean());
+            } else {
+                catalog.write(writer, stop);
+            }
             writer.confirm();
         }
     }
@@ -147,7 +174,7 @@ public final class TapeCopies {
     }
 
     /** For a caller that waits. @throws IOException if writing fails again and again */
-    void requireProgress() throws IOException {
+    public void requireProgress() throws IOException {
         IOException why = failure;
         if (why != null && (why instanceof NoCartridgeException || failures > MAX_FAILURES)) {
             throw new IOException("cannot write to the tapes of " + store.location() + ": " + Reason.of(why), why);

@@ -67,6 +67,9 @@ public final class History {
     private static @Nullable String whyBroken(Volume volume, ArchiveStore store, @Nullable StoreHistory stored)
             throws FsException, IOException {
         List<String> tokens = tokens(volume, store);
+        if (stored != null && stored.token().equals(StoreHistory.REBUILT)) {
+            return "the store was rebuilt from its cartridges";
+        }
         if (!repair(volume).equals(stored == null ? "none" : stored.repair())) {
             return "the volume was repaired";
         }

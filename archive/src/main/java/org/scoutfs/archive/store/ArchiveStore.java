@@ -37,7 +37,7 @@ public final class ArchiveStore implements AutoCloseable {
     public static final String RECORD = "scoutfs.hide.archive";
 
     private static final String POSITION = "position";
-    private static final String LOCK = "lock";
+    public static final String LOCK = "lock";
 
     private final ObjectStorage storage;
     private final String process;

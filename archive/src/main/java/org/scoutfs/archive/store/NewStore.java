@@ -9,6 +9,7 @@ import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -18,6 +19,9 @@ import org.scoutfs.libc.NameText;
  * @param packs whether small files share objects
  */
 public record NewStore(long id, long fsid, boolean packs) {
+    /** The object that makes a place a store. It is written last. */
+    public static final String MARK = StoreMark.NAME;
+
     /** A directory may be missing. */
     public void create(ObjectStorage storage) throws IOException {
         requireEmpty(storage);
@@ -56,7 +60,16 @@ public record NewStore(long id, long fsid, boolean packs) {
         return new StoreMark(StoreMark.CURRENT, id, fsid, List.of(), packs, contents);
     }
 
-    private static void requireEmpty(ObjectStorage storage) throws IOException {
+    /** @throws IOException unless it is the mark of that tape store */
+    public static void requireTapeMark(byte[] text, long id, String where) throws IOException {
+        StoreMark mark = StoreMark.parse(PastedText.strip(PastedText.decode(text)), where);
+        if (mark.version() != StoreMark.TAPE || mark.id() != id) {
+            throw new IOException(where + " is that of another store");
+        }
+    }
+
+    /** @throws PlaceInUseException if it is not */
+    public static void requireEmpty(ObjectStorage storage) throws IOException {
         Path root = storage.directory();
         if (root == null) {
             storage.forEach("", object -> {
@@ -80,7 +93,8 @@ public record NewStore(long id, long fsid, boolean packs) {
         }
     }
 
-    private static void prepare(ObjectStorage storage) throws IOException {
+    /** Makes the directories of a store. */
+    public static void prepare(ObjectStorage storage) throws IOException {
         Path root = storage.directory();
         if (root == null) {
             return;

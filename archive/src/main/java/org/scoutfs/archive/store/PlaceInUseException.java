@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class PlaceInUseException extends IOException {
     private static final long serialVersionUID = 1;
 
-    PlaceInUseException(String message) {
+    public PlaceInUseException(String message) {
         super(message);
     }
 }

@@ -31,7 +31,10 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
     /** Stands for an object that cannot be read. No volume has its token. */
     public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
 
-    private static final String NAME = "history";
+    /** The token of a store that was made anew from its cartridges, and was not used since. No volume has it. */
+    public static final String REBUILT = "rebuilt";
+
+    public static final String NAME = "history";
     private static final Pattern TEXT = Pattern.compile("""
         (scoutfs-history 1
         token (\\S+)
@@ -61,12 +64,21 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
 
     /** Null if no agent of this release has archived into the store yet. */
     public static @Nullable StoreHistory read(ObjectStorage storage) throws IOException {
-        Matcher m;
         try {
-            m = TEXT.matcher(new String(storage.get(NAME), US_ASCII));
+            return parse(storage.get(NAME));
         } catch (NoSuchFileException e) {
             return null;
         }
+    }
+
+    public static boolean isRebuilt(ObjectStorage storage) throws IOException {
+        StoreHistory history = read(storage);
+        return history != null && history.token.equals(REBUILT);
+    }
+
+    /** {@link #DAMAGED} if it is none. */
+    public static StoreHistory parse(byte[] object) {
+        Matcher m = TEXT.matcher(new String(object, US_ASCII));
         if (!m.matches() || !checksum(m.group(1)).equals(m.group(7))) {
             return DAMAGED;
         }

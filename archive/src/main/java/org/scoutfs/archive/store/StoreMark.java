@@ -114,10 +114,14 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
             // without its mark the whole store is down
             throw new IOException(storage.location() + ": " + e.getMessage(), e);
         }
+        return parse(text, storage.location() + "/" + NAME);
+    }
+
+    static StoreMark parse(String text, String where) throws IOException {
         Matcher m = LINE.matcher(text);
         boolean known = m.matches() && Integer.parseInt(m.group(1)) <= TAPE;
         if (!known || m.group(2) == null) {
-            throw new IOException(storage.location() + "/" + NAME
+            throw new IOException(where
                     + " is not the mark of a store that this version knows"
                     + (m.matches() && !known ? ": it is of version " + m.group(1) + ", use a newer scoutfs" : ""));
         }

@@ -48,6 +48,7 @@ final class TapeLayout implements Layout {
             pieces = data.pieces(origin);
         }
         if (pieces.isEmpty()) {
+            requireAllSeen(place);
             throw new DamagedObjectException("object " + where(place) + " is missing: a cartridge with it is lost, or"
                     + " the store lacks its index, which 'scoutfs tape verify' reads from the cartridge");
         }
@@ -57,6 +58,21 @@ final class TapeLayout implements Layout {
             throw new DamagedObjectException("object " + where(place) + " has other contents than its record names");
         }
         return new Copy(pieces, object);
+    }
+
+    /** Until then no copy counts as damaged. */
+    private void requireAllSeen(Place place) throws IOException {
+        List<String> unseen = data.cartridges().all().stream()
+                .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
+                .map(CartridgeRecord::barcode)
+                .limit(10)
+                .toList();
+        if (!unseen.isEmpty()) {
+            throw new UnreadableObjectException(
+                    where(place),
+                    new IOException("it may be on a cartridge that the rebuild has not seen, such as "
+                            + String.join(" ", unseen) + ": insert it and run 'scoutfs tape rebuild'"));
+        }
     }
 
     private String where(Place place) {

@@ -121,7 +121,8 @@ public final class CartridgeReader implements TapeReader {
         }
     }
 
-    private static boolean isDamage(IOException failure) {
+    /** Whether a failure is that of the cartridge, and not of the drive. */
+    public static boolean isDamage(IOException failure) {
         return failure instanceof TapeException tape
                 ? switch (tape.kind()) {
                     case MEDIUM_ERROR, END_OF_DATA, END_OF_MEDIUM, BLOCK_TOO_LONG -> true;

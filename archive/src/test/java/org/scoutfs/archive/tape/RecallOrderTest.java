@@ -64,6 +64,9 @@ class RecallOrderTest {
                 cartridges + 1,
                 SINGLE,
                 barcode -> new SimulatedCartridge(barcode, (each + 1L) << 16, SimulatedCartridge.LTO9_BYTES));
+        // staging makes states, and their copies would load a cartridge too
+        ArchiveStore store = site.stores().getFirst();
+        store.tape().settings().withBatches(SINGLE.batchBytes(), 1_000_000).write(store.storage());
         List<Long> files = new ArrayList<>();
         for (int i = 0; i < cartridges * each; i++) {
             files.add(site.create("%05d".formatted(i), 100));

@@ -43,6 +43,15 @@ public final class Cartridge {
     }
 
     /**
+     * The label of the cartridge in a drive, of whichever store.
+     *
+     * @throws RefusedException if it has none
+     */
+    public static Label labelIn(Drive drive) throws IOException {
+        return new LabelFile(drive).read();
+    }
+
+    /**
      * For a cartridge whose label cannot be read any more, by the label in the caller's records. Headers and sums are
      * checked as ever. It cannot be written.
      */

@@ -16,13 +16,17 @@ final class LabelFile {
         this.drive = drive;
     }
 
-    /** Leaves the tape at the start of tape file 1. */
-    Head open(String store) throws IOException {
+    Label read() throws IOException {
         drive.awaitReady();
         drive.useVariableBlocks();
         MemorySegment buffer = Arena.ofAuto().allocate(maxBlockBytes(), 4096);
         drive.rewind();
-        Label label = readLabel(buffer);
+        return readLabel(buffer);
+    }
+
+    /** Leaves the tape at the start of tape file 1. */
+    Head open(String store) throws IOException {
+        Label label = read();
         if (!label.store().equals(store)) {
             throw refused(
                     Reason.OTHER_STORE,
@@ -30,7 +34,7 @@ final class LabelFile {
                             + "; take another");
         }
         long before = Head.positionOf(drive);
-        readFilemark(buffer.asSlice(0, label.blockBytes()));
+        readFilemark(Arena.ofAuto().allocate(label.blockBytes(), 4096));
         Head head = new Head(drive, label, before != Place.UNKNOWN && Head.positionOf(drive) == before + 1);
         head.enter(1);
         return head;

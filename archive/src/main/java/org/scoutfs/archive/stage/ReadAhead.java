@@ -40,6 +40,11 @@ final class ReadAhead {
     /** After such a pause a walk is over. */
     private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A recall from tape takes minutes, and the neighbours in an archive cost it little more. */
+    private static final long TAPE_WALK_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private static final int TAPE_FACTOR = 16;
+
     private static final int MAX_WALKS = 4096;
     private static final int GROUP_INODES = 1024;
 
@@ -79,9 +84,8 @@ final class ReadAhead {
         if (staging.small.plan(List.of(wanted)).batches().isEmpty()) {
             return;
         }
-        int window = grow(
-                new Area(uid, Long.toString(facts.links().getFirst().directory())), new Area(uid, wanted.objects()));
-        List<OfflineFile> files = window == 0 ? List.of() : neighbours(indexes, facts, window);
+        int window = grow(WALK_NANOS, areas(uid, facts, wanted));
+        List<OfflineFile> files = window == 0 ? List.of() : neighbours(indexes, facts, window, MAX_BYTES);
         if (files.isEmpty()
                 || !staging.space.isAmple(
                         files.stream().mapToLong(OfflineFile::bytes).sum())) {
@@ -92,13 +96,38 @@ final class ReadAhead {
         stage(batches(all));
     }
 
+    /** The neighbours in its archive that are to be requested with a file that is on tape. */
+    List<Long> onTape(VolumeIndexes indexes, long ino, int uid) throws FsException {
+        List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
+        if (found.isEmpty() || found.getFirst().links().isEmpty()) {
+            return List.of();
+        }
+        FileFacts facts = found.getFirst();
+        OfflineFile wanted = staging.offline(facts);
+        int window = wanted.simple() ? TAPE_FACTOR * grow(TAPE_WALK_NANOS, areas(uid, facts, wanted)) : 0;
+        List<OfflineFile> files = window == 0
+                ? List.of()
+                : neighbours(indexes, facts, Math.min(MAX_FILES, window), TAPE_FACTOR * MAX_BYTES).stream()
+                        .filter(file -> file.objects().equals(wanted.objects()))
+                        .toList();
+        return staging.space.isAmple(
+                        files.stream().mapToLong(OfflineFile::bytes).sum())
+                ? files.stream().map(OfflineFile::ino).toList()
+                : List.of();
+    }
+
+    private static List<Area> areas(int uid, FileFacts facts, OfflineFile file) {
+        return List.of(
+                new Area(uid, Long.toString(facts.links().getFirst().directory())), new Area(uid, file.objects()));
+    }
+
     /** @return how many neighbours come with this recall */
-    private synchronized int grow(Area... areas) {
+    private synchronized int grow(long walkNanos, List<Area> areas) {
         long now = staging.clock.nanoTime();
         int files = 0;
         for (Area area : areas) {
             Walk walk = walks.remove(area);
-            if (walk != null && now - walk.nanos < WALK_NANOS) {
+            if (walk != null && now - walk.nanos < walkNanos) {
                 files = Math.max(files, Math.clamp(2L * walk.files, FIRST_FILES, MAX_FILES));
             }
         }
@@ -112,7 +141,8 @@ final class ReadAhead {
     }
 
     /** In the order in which they are expected to be read. */
-    private List<OfflineFile> neighbours(VolumeIndexes indexes, FileFacts of, int window) throws FsException {
+    private List<OfflineFile> neighbours(VolumeIndexes indexes, FileFacts of, int window, long maxBytes)
+            throws FsException {
         Set<Long> siblings = new LinkedHashSet<>(staging.volume.offlineSiblings(of.ino(), window));
         Set<Long> inos = new LinkedHashSet<>(siblings);
         for (long at = of.ino(); inos.size() < window && at <= of.ino() + window + GROUP_INODES; at += GROUP_INODES) {
@@ -124,7 +154,7 @@ final class ReadAhead {
         }
         inos.removeIf(isStaging::test);
         List<OfflineFile> files = new ArrayList<>();
-        long room = Math.min(MAX_BYTES, window * BYTES_PER_FILE);
+        long room = Math.min(maxBytes, window * BYTES_PER_FILE);
         for (FileFacts facts : indexes.facts(List.copyOf(inos), false, (_, _) -> {})) {
             OfflineFile file = staging.offline(facts);
             boolean related = siblings.contains(file.ino())

@@ -22,6 +22,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Counted;
@@ -253,6 +254,13 @@ public final class Stager {
             IndexMark mark =
                     new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(recall.uid), TapeRequests.PROGRAM);
             if (staging.tapeRequests.request(indexes, ino, mark) && indexes != null) {
+                IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), TapeRequests.NO_PROGRAM);
+                indexes.change(
+                        (recalls ? readAhead.onTape(indexes, ino, recall.uid) : List.<Long>of())
+                                .stream()
+                                        .map(other -> AttributeChange.add(other, ahead))
+                                        .toList(),
+                        (_, _) -> {});
                 indexes.refresh();
             }
             log.troubles().over(ArchiveTrouble.STAGING, ino);

@@ -101,7 +101,7 @@ public final class Staging {
      * @throws DamagedObjectException if it has given up the last such request
      */
     public void requestFromTape(long ino) throws IOException, FsException {
-        tapeRequests.request(indexes(), ino, new IndexMark(IndexMark.Kind.STAGE, 0, 1));
+        tapeRequests.request(indexes(), ino, new IndexMark(IndexMark.Kind.STAGE, 0, TapeRequests.NO_PROGRAM));
     }
 
     /**

@@ -173,8 +173,11 @@ public final class TapeOrder {
         boolean gathering = now - lastAddedNanos < QUIET_NANOS;
         Tape best = null;
         for (Map.Entry<Tape, List<Stop>> tape : waiting.entrySet()) {
-            long age = now - tape.getValue().getFirst().entry.sinceNanos;
-            if (!visited.contains(tape.getKey()) && drives.test(tape.getKey()) && (!gathering || age >= GATHER_NANOS)) {
+            Entry oldest = tape.getValue().getFirst().entry;
+            boolean ready = !gathering
+                    || now - oldest.sinceNanos >= GATHER_NANOS
+                    || oldest.program && reach.get(tape.getKey()) == Reach.LOADED;
+            if (!visited.contains(tape.getKey()) && drives.test(tape.getKey()) && ready) {
                 if (best == null || isBefore(tape.getValue(), Objects.requireNonNull(waiting.get(best)), reach)) {
                     best = tape.getKey();
                 }

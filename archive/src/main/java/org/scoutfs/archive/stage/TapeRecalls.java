@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -31,6 +33,7 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.library.Library;
+import org.scoutfs.tape.library.LibraryState;
 
 /**
  * Stages the files of a {@link TapeOrder}. One thread calls {@link #poll}, which begins a {@link TapeVisit} for each
@@ -53,6 +56,7 @@ public final class TapeRecalls {
     private final BiConsumer<String, Runnable> start;
     private final Predicate<ArchiveStore> writable;
     private final Backoff<Tape> failing;
+    private final Map<String, AtomicInteger> reading = new ConcurrentHashMap<>();
     private final Set<Long> reported = new HashSet<>();
     private long reviewedNanos;
 
@@ -118,12 +122,24 @@ public final class TapeRecalls {
                         .filter(tape ->
                                 libraries.settings(tape.store()).library().equals(library))
                         .count();
-                if (visits == 0 || visits < libraries.of(store).drives()) {
+                if (visits == 0 || visits - reading(library).get() < idleDrives(libraries.of(store))) {
                     free.add(store);
                 }
             }
         }
         return free;
+    }
+
+    /** A second visit never waits for a drive: the first would give way to it, and its cartridge be loaded twice. */
+    private static long idleDrives(Library library) {
+        return library.state().drives().stream()
+                .filter(drive -> drive.use() == LibraryState.Use.IDLE)
+                .count();
+    }
+
+    /** How many visits have a drive of a library. */
+    AtomicInteger reading(String library) {
+        return reading.computeIfAbsent(library, _ -> new AtomicInteger());
     }
 
     /** Of all cartridges that files wait for. Any thread. */

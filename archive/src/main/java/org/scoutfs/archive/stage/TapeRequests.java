@@ -22,6 +22,8 @@ final class TapeRequests {
     /** The second number of the request for a program that waits. It sorts before the user's other requests. */
     static final long PROGRAM = 0;
 
+    static final long NO_PROGRAM = 1;
+
     private static final int MAX_ASKED = 2_000_000;
 
     /** A failure mark counts only for these: another may be of long ago. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.TapePiece;
@@ -86,7 +87,14 @@ final class TapeVisit implements TapeReader {
                 reader = new CartridgeReader(tape.store(), mount, record.label(), marks);
                 beganNanos = staging.clock.nanoTime();
                 checkedNanos = beganNanos;
-                stageAll(mount);
+                AtomicInteger reading =
+                        recalls.reading(recalls.libraries.settings(tape.store()).library());
+                reading.incrementAndGet();
+                try {
+                    stageAll(mount);
+                } finally {
+                    reading.decrementAndGet();
+                }
             }
         } finally {
             stops.forEach(stop -> order.putBack(stop.entry(), 0));

@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.cartridges.TapePiece;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -82,10 +84,11 @@ class RecallOrderTest {
         return site.cartridges.values().stream().map(SimulatedCartridge::loads).toList();
     }
 
-    @Test
-    void eachCartridgeIsLoadedOnceAndReadInOrder() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void eachCartridgeIsLoadedOnceAndReadInOrder(int drives) throws Exception {
         long bytes = TERABYTES == null ? RECALLS * 4_000_000_000L : (long) (Double.parseDouble(TERABYTES) * 1e12);
-        TapeFixture site = new TapeFixture(directory, FAST, 1);
+        TapeFixture site = new TapeFixture(directory, FAST, drives);
         site.run(() -> {
             List<Long> files = released(site, CARTRIDGES, RECALLS, bytes);
             Collections.shuffle(files, new Random(SEED));
@@ -102,8 +105,8 @@ class RecallOrderTest {
                         .isLessThan(byArrival);
                 site.pause(1);
             }
-            double share = (site.host.clock().nanoTime() - start) / byArrival;
-            System.out.printf("%d recalls take %.3f of the time of the order of arrival%n", files.size(), share);
+            double share = (site.host.clock().nanoTime() - start) * drives / byArrival;
+            System.out.printf("%d recalls with %d drives: %.3f of the order of arrival%n", files.size(), drives, share);
 
             List<Integer> after = loads(site);
             assertThat(IntStream.range(0, after.size()).map(i -> after.get(i) - before.get(i)))

@@ -6,19 +6,23 @@ import static org.scoutfs.archive.tape.TapeFixture.MIB;
 import static org.scoutfs.archive.tape.TapeFixture.SMALL;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.TapePiece;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.sim.Timing;
 
 /** Archiving to tape, and staging from it, by real agents. */
+@Tag("slow")
 class TapeStoreTest {
     @TempDir
     private Path directory;
@@ -74,6 +78,28 @@ class TapeStoreTest {
                     .extracting(member -> member.file().path() + " "
                             + Integer.toOctalString(member.file().mode()))
                     .containsExactly("x/1 640", "x/2 640", "y/z/1 640");
+        });
+    }
+
+    @Test
+    void aProgramThatWalksThroughSmallFilesWaitsOnlyAFewTimes() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            List<Long> files = new ArrayList<>();
+            for (int i = 0; i < 60; i++) {
+                files.add(site.create("d/" + i, 100));
+            }
+            site.archive();
+            site.release(files);
+            site.start(0);
+
+            site.assertRight(files.subList(0, 1));
+            site.await("the request ends", () -> !site.hasRequests());
+            assertThat(site.log.get(AgentCount.FILES_STAGED)).isOne();
+            site.assertRight(files.subList(1, 2));
+            site.await("the requests end", () -> !site.hasRequests());
+            assertThat(site.log.get(AgentCount.FILES_STAGED)).isEqualTo(files.size());
         });
     }
 

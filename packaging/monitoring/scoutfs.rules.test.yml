@@ -527,6 +527,121 @@ tests:
       - alertname: ScoutfsReleasesRefused
         eval_time: 1m40s
 
+  - name: drives and cartridges
+    interval: 1m
+    input_series:
+      - series: 'scoutfs_tape_cartridge_wanted{store="/a", barcode="A1L9"}'
+        values: _x4 1x10
+      - series: 'scoutfs_archive_trouble{store="/a", trouble="tape"}'
+        values: 0x4 1x10
+      - series: 'scoutfs_archive_trouble{store="/b", trouble="tape"}'
+        values: 0x4 1x10
+      - series: 'scoutfs_tape_agent_up{store="/a"}'
+        values: 1x4 0x10
+      - series: 'scoutfs_archive_agent_up{store="/a"}'
+        values: 1x15
+      - series: 'scoutfs_tape_agent_up{store="/b"}'
+        values: 0x15
+      - series: 'scoutfs_archive_agent_up{store="/b"}'
+        values: 0x15
+      - series: 'scoutfs_tape_failures{store="/a"}'
+        values: 0x4 2x10
+      - series: 'scoutfs_tape_alert{store="/a", device="D1", flag="3"}'
+        values: _x4 1x10
+      - series: 'scoutfs_tape_drive_needs_cleaning{store="/a", device="D1"}'
+        values: 0x4 1x10
+      - series: 'scoutfs_tape_drive_errors_total{store="/a", device="D1"}'
+        values: 5x4 6x10
+      - series: 'scoutfs_tape_cartridge_errors{store="/b"}'
+        values: 5x4 6x10
+      - series: 'scoutfs_tape_cartridge_errors{store="/c"}'
+        values: 5x4 2x10
+      - series: 'scoutfs_tape_cartridges_suspect{store="/a"}'
+        values: 0x4 1x10
+      - series: 'scoutfs_tape_cartridges_free{store="/a"}'
+        values: 1x4 0x10
+    alert_rule_test:
+      - alertname: ScoutfsCartridgeWanted
+        eval_time: 3m
+      - alertname: ScoutfsCartridgeWanted
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, store: /a, barcode: A1L9}
+            exp_annotations:
+              summary: "/a: files wait for a cartridge (A1L9)"
+              description: "Put it into the library."
+          - exp_labels: {severity: critical, store: /b}
+            exp_annotations:
+              summary: "/b: files wait for a cartridge (unreadable)"
+              description: "Put it into the library."
+      - alertname: ScoutfsTapeUnserved
+        eval_time: 3m
+      - alertname: ScoutfsTapeUnserved
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a}
+            exp_annotations:
+              summary: "/a: no agent reports on the tape drives"
+              description: "Start the agent on their host."
+      - alertname: ScoutfsTapeDeviceFails
+        eval_time: 3m
+      - alertname: ScoutfsTapeDeviceFails
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a}
+            exp_annotations:
+              summary: "/a: a tape drive or library fails"
+              description: "See 'scoutfs tape status --store STORE'."
+      - alertname: ScoutfsTapeAlert
+        eval_time: 3m
+      - alertname: ScoutfsTapeAlert
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a, device: D1, flag: "3"}
+            exp_annotations:
+              summary: "/a: a device reports TapeAlert (D1, flag 3)"
+              description: "See its manual."
+      - alertname: ScoutfsTapeCleaning
+        eval_time: 3m
+      - alertname: ScoutfsTapeCleaning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a, device: D1}
+            exp_annotations:
+              summary: "/a: a drive needs cleaning (D1)"
+              description: "Load a cleaning cartridge."
+      - alertname: ScoutfsTapeErrors
+        eval_time: 3m
+      - alertname: ScoutfsTapeErrors
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a}
+            exp_annotations:
+              summary: "/a: tape had errors in the last hour"
+              description: "See the agent's log."
+          - exp_labels: {severity: warning, store: /b}
+            exp_annotations:
+              summary: "/b: tape had errors in the last hour"
+              description: "See the agent's log."
+      - alertname: ScoutfsCartridgeSuspect
+        eval_time: 3m
+      - alertname: ScoutfsCartridgeSuspect
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a}
+            exp_annotations:
+              summary: "/a: a cartridge is suspect"
+              description: "Run 'scoutfs tape repack'."
+      - alertname: ScoutfsCartridgesLow
+        eval_time: 3m
+      - alertname: ScoutfsCartridgesLow
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /a}
+            exp_annotations:
+              summary: "/a: no empty cartridge is left"
+              description: "Run 'scoutfs tape label'."
+
   - name: one contradiction is enough
     interval: 15s
     input_series:

@@ -323,6 +323,74 @@ groups:
           summary: "{{ $labels.store }}: files that are due are not released"
           description: "Remove the cause that the agent's log names."
 
+      - alert: ScoutfsCartridgeWanted
+        expr: max by (store, barcode) (scoutfs_tape_cartridge_wanted) or on (store) max by (store) (scoutfs_archive_trouble{trouble="tape"}) == 1
+        for: 4s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.store }}: files wait for a cartridge ({{ or $labels.barcode `unreadable` }})"
+          description: "Put it into the library."
+
+      - alert: ScoutfsTapeUnserved
+        expr: max by (store) (scoutfs_tape_agent_up) == 0 and on (store) max by (store) (scoutfs_archive_agent_up) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: no agent reports on the tape drives"
+          description: "Start the agent on their host."
+
+      - alert: ScoutfsTapeDeviceFails
+        expr: max by (store) (scoutfs_tape_failures) > 0
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: a tape drive or library fails"
+          description: "See 'scoutfs tape status --store STORE'."
+
+      - alert: ScoutfsTapeAlert
+        expr: max by (store, device, flag) (scoutfs_tape_alert) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: a device reports TapeAlert ({{ $labels.device }}, flag {{ $labels.flag }})"
+          description: "See its manual."
+
+      - alert: ScoutfsTapeCleaning
+        expr: max by (store, device) (scoutfs_tape_drive_needs_cleaning) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: a drive needs cleaning ({{ $labels.device }})"
+          description: "Load a cleaning cartridge."
+
+      - alert: ScoutfsTapeErrors
+        expr: max by (store) (increase(scoutfs_tape_drive_errors_total[1h])) > 0 or max by (store) (delta(scoutfs_tape_cartridge_errors[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: tape had errors in the last hour"
+          description: "See the agent's log."
+
+      - alert: ScoutfsCartridgeSuspect
+        expr: max by (store) (scoutfs_tape_cartridges_suspect) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: a cartridge is suspect"
+          description: "Run 'scoutfs tape repack'."
+
+      - alert: ScoutfsCartridgesLow
+        expr: max by (store) (scoutfs_tape_cartridges_free) == 0
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: no empty cartridge is left"
+          description: "Run 'scoutfs tape label'."
+
       # The difference is the number of waits that have ended. Others may begin meanwhile.
       - alert: ScoutfsOfflineWaits
         expr: scoutfs_offline_waiting > 0 and changes((scoutfs_offline_waits_total - scoutfs_offline_waiting)[10m:1m]) == 0

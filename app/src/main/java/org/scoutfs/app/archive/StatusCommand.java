@@ -3,10 +3,14 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
+import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.TapeProblems;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -54,14 +58,21 @@ public final class StatusCommand extends ListingCommand {
                     if (store != stores.getFirst()) {
                         out.decoration("\n");
                     }
-                    show(volume, store, out);
+                    show(volume, store, host, out);
                 }
             }
         }
     }
 
-    private void show(Volume volume, ArchiveStore store, Output out) throws FsException, IOException {
-        out.row(present(volume, target.mountPath(), store));
+    private void show(Volume volume, ArchiveStore store, Host host, Output out) throws FsException, IOException {
+        NamedValues present = present(volume, target.mountPath(), store);
+        if (store.isTape()) {
+            int number = 0;
+            for (Problem problem : TapeProblems.of(store.location(), ArchiveProgress.of(store, host.clock()))) {
+                present.text("tape_problem_" + ++number, problem.what() + "; " + problem.advice());
+            }
+        }
+        out.row(present);
         for (AgentStatuses.Status status : store.statuses().list()) {
             out.decoration("\n");
             out.row(agent(status));
@@ -114,6 +125,10 @@ public final class StatusCommand extends ListingCommand {
         for (String line : status.text().lines().toList()) {
             String[] words = line.split(" ", 2);
             String value = words.length == 2 ? words[1] : "";
+            if (line.startsWith(LibraryReport.PREFIX)) {
+                // 'scoutfs tape status' shows these
+                continue;
+            }
             if (value.matches("\\d{1,18}")) {
                 values.unsigned(words[0], Long.parseLong(value));
             } else {

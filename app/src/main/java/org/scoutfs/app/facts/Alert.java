@@ -121,6 +121,12 @@ public enum Alert {
             "copies in the archive are damaged",
             "run 'scoutfs archive verify --all --repair' with all stores",
             "'scoutfs archive status' names the files."),
+    CARTRIDGE_WANTED(
+            Severity.CRITICAL,
+            "files wait for {a cartridge}",
+            "put {it} into the library",
+            "The label 'barcode' names it; a mail slot will do. Without that label the cartridge is there and cannot be"
+                    + " loaded: see 'scoutfs tape status --store STORE'."),
     RELEASES_REFUSED(
             Severity.WARNING,
             "files that are due are not released",
@@ -247,6 +253,39 @@ public enum Alert {
             "start its timer or raise its budget; see 'scoutfs archive verify --report'",
             "No run has made progress for a week, or a copy has not been verified within --max-age. The alert does not"
                     + " come before a run with that option, and '--max-age 0' ends it."),
+    TAPE_UNSERVED(
+            Severity.WARNING,
+            "no agent reports on the tape drives",
+            "start the agent on their host",
+            "Nothing is recalled, and the other alerts for tape cannot come. It also comes after 'scoutfs archive run"
+                    + " --once'."),
+    TAPE_DEVICE_FAILS(
+            Severity.WARNING,
+            "a tape drive or library fails",
+            "see 'scoutfs tape status --store STORE'",
+            "A drive has failed, none is in service, the changer does not answer, or a cartridge is stuck. The agent"
+                    + " tries again by itself."),
+    TAPE_ALERT(
+            Severity.WARNING,
+            "a device reports TapeAlert",
+            "see its manual",
+            "The labels name the device and the flag. The alert ends a day after the flag was last set."),
+    TAPE_CLEANING(Severity.WARNING, "a drive needs cleaning", "load a cleaning cartridge", "Use the library's panel."),
+    TAPE_ERRORS(
+            Severity.WARNING,
+            "tape had errors in the last hour",
+            "see the agent's log",
+            "'scoutfs tape status --store STORE' counts them for each drive and cartridge."),
+    CARTRIDGE_SUSPECT(
+            Severity.WARNING,
+            "a cartridge is suspect",
+            "run 'scoutfs tape repack'",
+            "A read has failed, or its record is damaged. No file is released by a copy on it."),
+    CARTRIDGES_LOW(
+            Severity.WARNING,
+            "no empty cartridge is left",
+            "run 'scoutfs tape label'",
+            "With a robot, only those in the library count."),
     METRICS_MISSING(
             Severity.WARNING,
             "'scoutfs metrics' does not answer",

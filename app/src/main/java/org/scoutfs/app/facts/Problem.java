@@ -46,6 +46,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                     Alert.ARCHIVE_STORE_FAILS,
                     Alert.ARCHIVE_FILES_FAIL,
                     Alert.STAGING_FAILS,
+                    Alert.CARTRIDGE_WANTED,
                     Alert.ARCHIVE_LACKS_CONTENTS,
                     Alert.ARCHIVE_COPIES_DAMAGED,
                     Alert.RELEASES_REFUSED,
@@ -205,10 +206,13 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                             ? new Problem(down.alert, down.urgent, where, down.what, "run the command as root")
                             : down);
         } else {
-            store.progress().troubles().forEach((trouble, reason) -> found.add(of(trouble, where, reason)));
-            if (store.isStopped()) {
-                found.add(Alert.ARCHIVE_STOPPED.problem(where, ""));
-            }
+            List<Problem> tape = TapeProblems.of(where, store.progress());
+            store.progress().troubles().forEach((trouble, reason) -> {
+                if (trouble != ArchiveTrouble.TAPE || !TapeProblems.namesWanted(tape)) {
+                    found.add(of(trouble, where, reason));
+                }
+            });
+            found.addAll(store.isStopped() ? List.of(Alert.ARCHIVE_STOPPED.problem(where, "")) : tape);
         }
         ArchiveBacklog backlog = store.backlog();
         long behind = backlog == null || backlog.oldestSeconds() == 0 ? 0 : nowSeconds - backlog.oldestSeconds();
@@ -223,7 +227,8 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         return switch (trouble) {
             case STORE -> Alert.ARCHIVE_STORE_FAILS.problem(where, reason);
             case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL.problem(where, reason);
-            case STAGING, TAPE -> Alert.STAGING_FAILS.problem(where, reason);
+            case STAGING -> Alert.STAGING_FAILS.problem(where, reason);
+            case TAPE -> Alert.CARTRIDGE_WANTED.problem(where, reason);
             case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED.problem(where, reason);
             case LOST -> Alert.ARCHIVE_LACKS_CONTENTS.problem(where, reason);
             case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED.problem(where, reason);

@@ -103,6 +103,9 @@ final class Collector {
                 boolean isNow = progress.troubles().containsKey(trouble);
                 samples.add(Metric.ARCHIVE_TROUBLE, labels.with("trouble", trouble.word()), isNow);
             }
+            if (progress.tape() != null) {
+                TapeMetrics.add(progress.tape(), labels, samples);
+            }
             if (progress.verification() != null) {
                 add(progress.verification(), labels, samples);
             }

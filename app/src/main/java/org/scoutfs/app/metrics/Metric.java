@@ -141,7 +141,39 @@ public enum Metric {
     ARCHIVE_OLDEST(
             Type.GAUGE,
             "archive_backlog_oldest_timestamp_seconds",
-            "When the first of the files changed that are not in the store yet; missing if there is none.");
+            "When the first of the files changed that are not in the store yet; missing if there is none."),
+
+    TAPE_UP(
+            Type.GAUGE,
+            "tape_agent_up",
+            "Whether an agent reports on the drives of a tape store. If not, the others are missing."),
+    TAPE_FAILURES(Type.GAUGE, "tape_failures", "Failed drives, stuck cartridges, and a library that cannot work."),
+    TAPE_LOADS(Type.COUNTER, "tape_loads", "Cartridges that were loaded in the store's library."),
+    TAPE_CARTRIDGES(Type.GAUGE, "tape_cartridges", "Cartridges of the store."),
+    TAPE_FREE(
+            Type.GAUGE,
+            "tape_cartridges_free",
+            "Labelled cartridges that are empty; with a robot, those in the library."),
+    TAPE_SUSPECT(
+            Type.GAUGE,
+            "tape_cartridges_suspect",
+            "Cartridges on which a read has failed, or whose record is damaged."),
+    TAPE_CARTRIDGE_ERRORS(Type.GAUGE, "tape_cartridge_errors", "Errors of all cartridges since they were labelled."),
+    TAPE_WANTED(
+            Type.GAUGE, "tape_cartridge_wanted", "1 for each cartridge that is to be put into the library.", "barcode"),
+    TAPE_BYTES(Type.GAUGE, "tape_written_bytes", "What is on the cartridges of the store."),
+    TAPE_WAITING_FILES(Type.GAUGE, "tape_queued_files", "Files that wait for their batch, or are being written."),
+    TAPE_WAITING_BYTES(
+            Type.GAUGE, "tape_queued_bytes", "Size of the files that wait for their batch, or are being written."),
+    TAPE_RECALLS(Type.GAUGE, "tape_queued_recalls", "Files that wait to be read from tape."),
+    TAPE_DRIVE_FAILED(Type.GAUGE, "tape_drive_failed", "Whether a drive has failed.", "device"),
+    TAPE_DRIVE_ERRORS(Type.COUNTER, "tape_drive_errors", "Errors of a drive.", "device"),
+    TAPE_DRIVE_CLEANING(Type.GAUGE, "tape_drive_needs_cleaning", "Whether a drive asks for cleaning.", "device"),
+    TAPE_ALERT(
+            Type.GAUGE,
+            "tape_alert",
+            "1 for each TapeAlert flag of the last day that points at a fault.",
+            "device, flag");
 
     /** What kind of number it is. */
     public enum Type {
@@ -210,6 +242,9 @@ public enum Metric {
         }
         if (family.startsWith("scoutfs_archive")) {
             return compareTo(ARCHIVE_FILES) < 0 ? "store" : "fsid, store";
+        }
+        if (family.startsWith("scoutfs_tape")) {
+            return "store";
         }
         if (family.startsWith("scoutfs_scrub")) {
             return "fsid, subject";

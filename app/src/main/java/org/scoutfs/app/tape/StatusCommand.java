@@ -3,10 +3,15 @@ package org.scoutfs.app.tape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.cli.output.ListingCommand;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs tape status}. */
@@ -14,17 +19,43 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Show drives, changers, cartridges by barcode, and TapeAlert flags.%n",
-            "Nothing moves, but a device clears the flags that it has reported. Name devices if other software uses"
-                    + " the rest.%n",
+            "With --store: drives, cartridges, queues, jobs and problems of that store, from any host, as its agent has"
+                    + " reported them.%n",
+            "Without it the devices are asked. Nothing moves, but a device clears the flags that it has reported. Name"
+                    + " devices if other software uses the rest.%n",
             TapeCommand.EXPERIMENTAL
         },
-        footer = {"", "Example:", "  scoutfs tape status --json"})
+        footer = {"", "Examples:", "  scoutfs tape status --store /srv/warm", "  scoutfs tape status --json"})
 final class StatusCommand extends ListingCommand {
     @Parameters(paramLabel = "DEVICE", description = "A drive or changer, as /dev/sgN. Default: all of this host.")
     private List<Path> devices = List.of();
 
+    @Mixin
+    private StoreOptions stores = new StoreOptions();
+
     @Override
     protected void list(Output out) throws FsException, IOException {
-        StatusRows.list(devices, out);
+        if (stores.isEmpty()) {
+            StatusRows.list(devices, out);
+            return;
+        }
+        if (!devices.isEmpty()) {
+            throw mistake("name either devices or --store");
+        }
+        try (Host host = Host.system()) {
+            List<ArchiveStore> all = stores.open(host);
+            for (ArchiveStore store : all) {
+                StoreOptions.requireTape(store);
+            }
+            for (ArchiveStore store : all) {
+                out.decoration(store == all.getFirst() ? "" : "\n");
+                new StoreRows(
+                                store,
+                                ArchiveProgress.of(store, host.clock()),
+                                host.clock().wallTime().seconds(),
+                                out)
+                        .show();
+            }
+        }
     }
 }

@@ -161,7 +161,8 @@ final class AgentSession implements AutoCloseable {
         }
         works.add(work);
         catalogs.add(catalog);
-        reports.add(new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log));
+        reports.add(new StoreReport(
+                volume.ident(), store, work, () -> catalog.status() + tape.status(store), options, clock, log));
     }
 
     /**

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.copy.TapeCopies;
@@ -25,7 +24,7 @@ final class StoreReport {
     private final String agent;
     private final ArchiveStore store;
     private final @Nullable StoreWork work;
-    private final Supplier<String> catalog;
+    private final Lines more;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
@@ -36,22 +35,28 @@ final class StoreReport {
     /** What the log last said of other users' access. */
     private String exposure = "";
 
+    /** Gives lines of the status. */
+    @FunctionalInterface
+    interface Lines {
+        String get() throws IOException;
+    }
+
     /**
      * @param work null if this agent never archives into the store
-     * @param catalog gives the lines about its catalog
+     * @param more about its catalog and its tape drives
      */
     StoreReport(
             String agent,
             ArchiveStore store,
             @Nullable StoreWork work,
-            Supplier<String> catalog,
+            Lines more,
             AgentOptions options,
             HostClock clock,
             AgentLog log) {
         this.agent = agent;
         this.store = store;
         this.work = work;
-        this.catalog = catalog;
+        this.more = more;
         this.options = options;
         this.clock = clock;
         this.log = log;
@@ -64,7 +69,7 @@ final class StoreReport {
             boolean archives = work != null && work.isHeld();
             StorePosition own = work != null && archives ? work.history().position() : null;
             String rest = cold()
-                    + catalog.get()
+                    + more.get()
                     + log.countLines()
                     + log.troubles()
                             .lines(key -> key == store.id()

@@ -14,6 +14,7 @@ import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.jobs.JobRunner;
 import org.scoutfs.archive.jobs.JobSite;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.stage.TapeOrder;
 import org.scoutfs.archive.stage.TapeRecalls;
@@ -52,7 +53,7 @@ final class TapeWork {
     /** How often recalls were polled, and found nothing that goes on by itself. */
     private final AtomicLong idlePolls = new AtomicLong();
 
-    private record Writer(StoreWork work, TapeCopies copies, JobRunner jobs) {}
+    private record Writer(StoreWork work, TapeCopies copies, JobRunner jobs, LibraryWatch watch) {}
 
     TapeWork(
             Staging staging,
@@ -85,7 +86,8 @@ final class TapeWork {
     void add(StoreWork work, CatalogWork catalog, Host host) {
         JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, log::info);
         JobRunner jobs = new JobRunner(site, work.store(), () -> threads.isEnding() || !work.isHeld());
-        writers.add(new Writer(work, work.archiver().writeTo(libraries, host), jobs));
+        writers.add(new Writer(
+                work, work.archiver().writeTo(libraries, host), jobs, new LibraryWatch(work.store(), host.clock())));
         catalog.copyTo(writers.getLast().copies.catalog());
     }
 
@@ -106,8 +108,39 @@ final class TapeWork {
         }
     }
 
+    /** For the status in a store: empty unless this agent serves its drives. */
+    String status(ArchiveStore store) throws IOException {
+        for (Writer writer : writers) {
+            if (writer.work.store().id() == store.id() && writer.work.isHeld() && !once && !threads.isEnding()) {
+                LibraryReport report =
+                        writer.watch.report(libraries.of(store), writer.copies.queues(order.size(store)));
+                return report == null ? "" : report.lines();
+            }
+        }
+        return "";
+    }
+
+    /** An idle agent is to know of failed devices, too. Once they were asked for, the library polls them itself. */
+    private void openDevices(ArchiveStore store) {
+        try {
+            libraries.reload(store);
+        } catch (IOException e) {
+            log.problem(Reason.of(e));
+        }
+        try {
+            int _ = libraries.of(store).drives();
+        } catch (IOException e) {
+            // the library reports it
+        }
+    }
+
     private void write(Writer writer) throws InterruptedException {
+        long term = 0;
         while (!threads.isEnding()) {
+            if (!once && writer.work.isHeld() && term != writer.work.term()) {
+                term = writer.work.term();
+                openDevices(writer.work.store());
+            }
             writer.copies.turn(() -> threads.isEnding() || !writer.work.isHeld());
             threads.pause(pollMs);
         }

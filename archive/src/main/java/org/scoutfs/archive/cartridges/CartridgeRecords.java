@@ -64,6 +64,11 @@ public final class CartridgeRecords {
         return List.copyOf(known.values());
     }
 
+    /** Whether no record was read or written so far. Asks no storage. */
+    public boolean knowsNone() {
+        return known.isEmpty();
+    }
+
     /** Barcodes whose records were found damaged. Reading the whole cartridge makes its record anew. */
     public Set<String> damaged() {
         return new TreeSet<>(damaged);

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.CartridgeWriter;
@@ -82,6 +83,11 @@ public final class TapeCopies {
     /** Files that wait for tape, or for their records. Any thread. */
     public int queued() {
         return queue.size();
+    }
+
+    /** What waits for it, and so many recalls. Any thread. */
+    public LibraryReport.Queues queues(long recalls) {
+        return queue.report(recalls);
     }
 
     /** Any thread. */

@@ -10,7 +10,9 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.host.WallTime;
 
 /**
  * The files between the archiver and the writer of a tape store. A file is in it until the archiver has collected what
@@ -32,7 +34,7 @@ final class TapeQueue {
 
     /** With the numbers of their arrival, in that order. */
     @GuardedBy("this")
-    private final SequencedMap<Long, Long> all = new LinkedHashMap<>();
+    private final SequencedMap<Long, Arrival> all = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -45,6 +47,9 @@ final class TapeQueue {
 
     @GuardedBy("this")
     private long arrivals;
+
+    @GuardedBy("this")
+    private long allBytes;
 
     /**
      * A file that has settled.
@@ -61,6 +66,8 @@ final class TapeQueue {
             Packer.@Nullable Packed written,
             @Nullable Result result) {}
 
+    private record Arrival(long number, long bytes) {}
+
     private record Waiting(Item item, long sinceNanos) {}
 
     TapeQueue(HostClock clock, TapeSettings settings) {
@@ -70,7 +77,8 @@ final class TapeQueue {
     }
 
     synchronized void add(Item item) {
-        if (all.putIfAbsent(item.ino, ++arrivals) == null) {
+        if (all.putIfAbsent(item.ino, new Arrival(++arrivals, item.bytes)) == null) {
+            allBytes += item.bytes;
             waiting.add(new Waiting(item, clock.nanoTime()));
             waitingBytes += item.bytes;
         }
@@ -84,13 +92,24 @@ final class TapeQueue {
         return all.size();
     }
 
+    synchronized LibraryReport.Queues report(long recalls) {
+        long dueSeconds = 0;
+        if (!waiting.isEmpty() && !isDue(false)) {
+            WallTime now = clock.wallTime();
+            long nanos = now.nanos() + waiting.getFirst().sinceNanos + waitNanos - clock.nanoTime();
+            // whole minutes: a status that changes is written
+            dueSeconds = Math.ceilDiv(now.seconds() + TimeUnit.NANOSECONDS.toSeconds(nanos), 60) * 60;
+        }
+        return new LibraryReport.Queues(all.size(), allBytes, dueSeconds, recalls);
+    }
+
     synchronized long arrivals() {
         return arrivals;
     }
 
     /** Whether the first so many arrivals have all left. */
     synchronized boolean hasPassed(long count) {
-        return all.isEmpty() || all.firstEntry().getValue() > count;
+        return all.isEmpty() || all.firstEntry().getValue().number > count;
     }
 
     /** Whether a batch is to begin. */
@@ -135,7 +154,8 @@ final class TapeQueue {
         List<Done> some = new ArrayList<>();
         while (!done.isEmpty() && some.size() < maxFiles) {
             some.add(done.remove());
-            all.remove(some.getLast().ino);
+            Arrival left = all.remove(some.getLast().ino);
+            allBytes -= left == null ? 0 : left.bytes;
         }
         return some;
     }

@@ -153,6 +153,13 @@ public final class TapeOrder {
         return entries.size();
     }
 
+    /** How many files can come from a store. */
+    public synchronized long size(ArchiveStore store) {
+        return entries.values().stream()
+                .filter(entry -> entry.spots.stream().anyMatch(spot -> spot.store.id() == store.id()))
+                .count();
+    }
+
     synchronized Set<Tape> tapes() {
         Set<Tape> tapes = new LinkedHashSet<>();
         entries.values().forEach(entry -> entry.spots.forEach(spot -> tapes.add(spot.tape())));
@@ -240,9 +247,10 @@ public final class TapeOrder {
     /** How long a program has waited for another cartridge that could be loaded; 0 if none does. */
     synchronized long programWaitNanos(Map<Tape, Reach> reach, long room) {
         long now = clock.nanoTime();
-        return waiting(reach, room, new ArrayList<>()).entrySet().stream()
-                .filter(tape -> !visited.contains(tape.getKey()))
-                .flatMap(tape -> tape.getValue().stream())
+        Map<Tape, List<Stop>> waiting = waiting(reach, room, new ArrayList<>());
+        waiting.keySet().removeAll(visited);
+        return waiting.values().stream()
+                .flatMap(List::stream)
                 .filter(stop -> stop.entry.program)
                 .mapToLong(stop -> now - stop.entry.sinceNanos)
                 .max()

@@ -24,18 +24,20 @@ import org.scoutfs.host.HostClock;
  * @param troubles what keeps its agents from their work, in their words
  * @param cold objects that are being restored from cold storage; null if there are none
  * @param verification null if none was ever scheduled
+ * @param tape null unless it is a tape store
  */
 public record ArchiveProgress(
         long fsid,
         Agent agent,
         Map<ArchiveTrouble, String> troubles,
         @Nullable Cold cold,
-        @Nullable VerifyState verification) {
+        @Nullable VerifyState verification,
+        @Nullable TapeProgress tape) {
     /**
      * An agent reports at least every four minutes. One that has died would complain for ever; one that was to end may,
      * until it is run again.
      */
-    private static final long FRESH_SECONDS = 600;
+    static final long FRESH_SECONDS = 600;
 
     public ArchiveProgress(long fsid, Agent agent) {
         this(fsid, agent, Map.of());
@@ -47,6 +49,15 @@ public record ArchiveProgress(
 
     public ArchiveProgress(long fsid, Agent agent, Map<ArchiveTrouble, String> troubles, @Nullable Cold cold) {
         this(fsid, agent, troubles, cold, null);
+    }
+
+    public ArchiveProgress(
+            long fsid,
+            Agent agent,
+            Map<ArchiveTrouble, String> troubles,
+            @Nullable Cold cold,
+            @Nullable VerifyState verification) {
+        this(fsid, agent, troubles, cold, verification, null);
     }
 
     /**
@@ -77,7 +88,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
         all.put(trouble, text);
-        return new ArchiveProgress(fsid, agent, all, cold, verification);
+        return new ArchiveProgress(fsid, agent, all, cold, verification, tape);
     }
 
     /** Who archives and releases. */
@@ -117,7 +128,12 @@ public record ArchiveProgress(
                 agent,
                 troubles(store, reported, clock.wallTime().seconds()),
                 Cold.of(reported, clock.wallTime().seconds()),
-                verification);
+                verification,
+                store.isTape()
+                        ? TapeProgress.of(
+                                agent == Agent.RUNNING ? reported : List.of(),
+                                clock.wallTime().seconds())
+                        : null);
         return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);
     }
 
@@ -152,7 +168,7 @@ public record ArchiveProgress(
     }
 
     /** When an agent has told of itself; -1 if it does not say. */
-    private static long seconds(Map<String, String> reported) {
+    static long seconds(Map<String, String> reported) {
         return number(reported, "time");
     }
 

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.status;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -62,8 +63,13 @@ public final class Explainer implements Answerer {
         }
         AgentDefaults defaults = Objects.requireNonNullElse(AgentDefaults.read(volume), own);
         Obstacles obstacles = Obstacles.of(volume, file.facts(), stores, isDown);
-        return Explanation.of(
-                        file, stores, obstacles, defaults, clock.wallTime().seconds())
-                .encode();
+        long now = clock.wallTime().seconds();
+        Explanation plain = Explanation.of(file, stores, obstacles, defaults, now);
+        boolean held = !obstacles.down().isEmpty() || !obstacles.damaged().isEmpty();
+        try {
+            return (held ? plain : new TapeOutlook(file, plain, now).explain(stores)).encode();
+        } catch (IOException e) {
+            return plain.encode();
+        }
     }
 }

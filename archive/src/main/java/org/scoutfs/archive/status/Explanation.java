@@ -27,6 +27,8 @@ import org.scoutfs.libc.NameText;
  * @param text the same for people
  */
 public record Explanation(String rule, int copies, int wanted, Step next, long whenSeconds, String text) {
+    static final String REQUESTED = "staged when the request has its turn; cold storage takes hours";
+
     /** What happens to a file. */
     public enum Step {
         NOTHING,
@@ -49,7 +51,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         Plan plan;
         if (file.state().offline() > 0
                 && !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
-            plan = new Plan(Step.STAGE, 0, "staged when the request has its turn; cold storage takes hours");
+            plan = new Plan(Step.STAGE, 0, REQUESTED);
         } else if (file.state().size() == 0) {
             plan = Plan.nothing("it is empty; the catalog has its name and attributes");
         } else if (!rule.archives()) {

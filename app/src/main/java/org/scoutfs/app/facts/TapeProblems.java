@@ -1,0 +1,64 @@
+package org.scoutfs.app.facts;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.TapeProgress;
+
+/** What is wrong with the drives and cartridges of a tape store. */
+public final class TapeProblems {
+    private static final int MAX_NAMED = 10;
+
+    private TapeProblems() {}
+
+    /** Empty for other stores. Files that wait for a cartridge are among the troubles of the store. */
+    public static List<Problem> of(String where, ArchiveProgress progress) {
+        TapeProgress tape = progress.tape();
+        LibraryReport library = tape == null ? null : tape.library();
+        if (library == null) {
+            return tape == null ? List.of() : List.of(Alert.TAPE_UNSERVED.problem(where, ""));
+        }
+        List<Problem> found = new ArrayList<>();
+        List<String> wanted = library.stock().wanted();
+        if (!wanted.isEmpty()) {
+            found.add(Alert.CARTRIDGE_WANTED.problem(where, "", cartridges(wanted), named(wanted)));
+        }
+        library.failures().forEach(failure -> found.add(Alert.TAPE_DEVICE_FAILS.problem(where, failure)));
+        if (!library.counts().suspect().isEmpty()) {
+            found.add(Alert.CARTRIDGE_SUSPECT.problem(
+                    where, named(library.counts().suspect())));
+        }
+        if (library.counts().free() == 0) {
+            found.add(Alert.CARTRIDGES_LOW.problem(where, ""));
+        }
+        library.alerts().forEach(flag -> found.add(Alert.TAPE_ALERT.problem(where, "the changer, " + text(flag))));
+        for (LibraryReport.Drive drive : library.drives()) {
+            if (drive.needsCleaning()) {
+                found.add(Alert.TAPE_CLEANING.problem(where, drive.serial()));
+            }
+            drive.warnings()
+                    .forEach(flag ->
+                            found.add(Alert.TAPE_ALERT.problem(where, "drive " + drive.serial() + ", " + text(flag))));
+        }
+        return found;
+    }
+
+    /** Whether a problem of {@link #of} names the cartridges that files wait for. */
+    static boolean namesWanted(List<Problem> problems) {
+        return problems.stream().anyMatch(problem -> problem.alert().equals(Alert.CARTRIDGE_WANTED.alertName()));
+    }
+
+    private static String text(LibraryReport.Flag flag) {
+        return "flag " + flag.number() + ", " + flag.text();
+    }
+
+    private static String cartridges(List<String> barcodes) {
+        return (barcodes.size() == 1 ? "the cartridge " : "the cartridges ") + named(barcodes);
+    }
+
+    private static String named(List<String> barcodes) {
+        return String.join(", ", barcodes.stream().limit(MAX_NAMED).toList())
+                + (barcodes.size() > MAX_NAMED ? " and " + (barcodes.size() - MAX_NAMED) + " more" : "");
+    }
+}

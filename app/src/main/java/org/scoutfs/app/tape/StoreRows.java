@@ -1,0 +1,266 @@
+package org.scoutfs.app.tape;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.StoreFacts;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.archive.jobs.JobFiles;
+import org.scoutfs.archive.jobs.JobReport;
+import org.scoutfs.archive.jobs.JobRunner;
+import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.TapeProgress;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Attachment;
+import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.cli.output.Columns;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.output.Row;
+import org.scoutfs.error.Counted;
+import org.scoutfs.libc.ShownText;
+
+/** What {@code scoutfs tape status --store} shows. It reads only the warm place. */
+final class StoreRows {
+    /** Of those that have ended. */
+    private static final int LAST_JOBS = 5;
+
+    private final ArchiveStore store;
+    private final ArchiveProgress progress;
+    private final TapeProgress tape;
+    private final @Nullable LibraryReport library;
+    private final long now;
+    private final Output out;
+
+    StoreRows(ArchiveStore store, ArchiveProgress progress, long nowSeconds, Output out) {
+        this.store = store;
+        this.progress = progress;
+        this.tape = Objects.requireNonNull(progress.tape());
+        this.library = tape.library();
+        this.now = nowSeconds;
+        this.out = out;
+    }
+
+    void show() throws IOException {
+        out.row(summary(store.tape().settings()));
+        for (Problem problem : Problem.of(List.of(), List.of(new StoreFacts(store.location(), progress, null)), now)) {
+            out.row(NamedValues.shownAs("%s%s\n         %s\n"
+                            .formatted(
+                                    problem.urgent() ? "URGENT   " : "warning  ",
+                                    ShownText.of(problem.what()),
+                                    problem.advice()))
+                    .text("kind", "problem")
+                    .text("alert", problem.alert())
+                    .flag("urgent", problem.urgent())
+                    .text("what", problem.what())
+                    .text("advice", problem.advice()));
+        }
+        if (library != null) {
+            drives(library.drives());
+        }
+        cartridges();
+        jobs();
+    }
+
+    private Row summary(TapeSettings settings) {
+        StringBuilder text = new StringBuilder(ShownText.of(store.location()) + " " + Attachment.text(settings) + "\n");
+        if (library != null) {
+            LibraryReport.Queues queues = library.queues();
+            text.append("to write: %s (%s)%s\nto recall: %s\nas reported %s ago\n"
+                    .formatted(
+                            Counted.of(queues.files(), "file"),
+                            Amounts.bytes(queues.bytes()),
+                            queues.dueSeconds() > now
+                                    ? ", within " + Amounts.longDuration(queues.dueSeconds() - now)
+                                    : "",
+                            Counted.of(queues.recalls(), "file"),
+                            since(tape.seconds())));
+            library.stock().leftOut().forEach(sentence -> text.append(sentence).append('\n'));
+        }
+        NamedValues row = NamedValues.shownAs(text.toString())
+                .text("kind", "store")
+                .text("store", store.location())
+                .text("host", settings.host())
+                .text("library", settings.library())
+                .unsigned("batch_bytes", settings.limits().batchBytes())
+                .unsigned("wait_seconds", settings.waitSeconds())
+                .texts("drained", List.copyOf(settings.drained()))
+                .flag("served", library != null);
+        return library == null
+                ? row
+                : row.unsigned("reported", tape.seconds())
+                        .unsigned("waiting_files", library.queues().files())
+                        .unsigned("waiting_bytes", library.queues().bytes())
+                        .unsigned("waiting_recalls", library.queues().recalls())
+                        .unsigned("free_cartridges", library.counts().free())
+                        .texts("insert", library.stock().wanted())
+                        .texts("left_out", library.stock().leftOut());
+    }
+
+    private void drives(List<LibraryReport.Drive> drives) {
+        Iterator<String> lines = table(
+                List.of("drive", "device", "state", "cartridge", "errors", "problem"),
+                drives.stream()
+                        .map(drive -> List.of(
+                                drive.serial(),
+                                drive.device(),
+                                drive.use().replace('_', ' '),
+                                drive.cartridge(),
+                                Long.toString(drive.errors()),
+                                Stream.concat(
+                                                Stream.of(drive.why()),
+                                                drive.alerts().stream().map(LibraryReport.Flag::text))
+                                        .filter(text -> !text.isEmpty())
+                                        .collect(Collectors.joining("; ")))));
+        for (LibraryReport.Drive drive : drives) {
+            out.row(NamedValues.shownAs(lines.next())
+                    .text("kind", "drive")
+                    .text("serial", drive.serial())
+                    .text("device", drive.device())
+                    .text("state", drive.use())
+                    .text("barcode", drive.cartridge())
+                    .unsigned("errors", drive.errors())
+                    .flag("needs_cleaning", drive.needsCleaning())
+                    .rows(
+                            "alerts",
+                            drive.alerts().stream()
+                                    .map(flag -> NamedValues.shownAs("")
+                                            .unsigned("flag", flag.number())
+                                            .text("text", flag.text()))
+                                    .toList())
+                    .text("problem", drive.why()));
+        }
+    }
+
+    private record Entry(
+            String barcode, String state, String where, long bytes, long errors, long verified, String problem) {}
+
+    private void cartridges() throws IOException {
+        Map<String, String> places = places();
+        String elsewhere = library == null || !library.problem().isEmpty() ? "unknown" : "absent";
+        List<Entry> entries = new ArrayList<>();
+        for (CartridgeRecord record : store.tape().cartridges().all()) {
+            boolean empty = record.isEmpty() && record.state() == CartridgeRecord.State.OPEN;
+            entries.add(new Entry(
+                    record.barcode(),
+                    empty ? "empty" : record.state().name().toLowerCase(Locale.ROOT),
+                    places.getOrDefault(record.barcode(), elsewhere),
+                    record.bytes(),
+                    record.errors(),
+                    record.verifiedSeconds(),
+                    record.problem()));
+        }
+        for (String barcode : store.tape().cartridges().damaged()) {
+            entries.add(new Entry(
+                    barcode, "suspect", places.getOrDefault(barcode, elsewhere), 0, 0, 0, "its record is damaged"));
+        }
+        Iterator<String> lines = table(
+                List.of("cartridge", "state", "where", "written", "errors", "verified", "problem"),
+                entries.stream()
+                        .map(entry -> List.of(
+                                entry.barcode,
+                                entry.state,
+                                entry.where.replace('_', ' '),
+                                Amounts.bytes(entry.bytes),
+                                Long.toString(entry.errors),
+                                entry.verified == 0 ? "never" : since(entry.verified) + " ago",
+                                entry.problem)));
+        for (Entry entry : entries) {
+            places.remove(entry.barcode);
+            out.row(NamedValues.shownAs(lines.next())
+                    .text("kind", "cartridge")
+                    .text("barcode", entry.barcode)
+                    .text("state", entry.state)
+                    .text("where", entry.where)
+                    .unsigned("bytes", entry.bytes)
+                    .unsigned("errors", entry.errors)
+                    .unsigned("verified", entry.verified)
+                    .text("problem", entry.problem));
+        }
+        if (!places.isEmpty()) {
+            out.decoration("\nthe library also has " + Counted.of(places.size(), "cartridge")
+                    + " that this store does not know\n");
+        }
+    }
+
+    /** By barcode. */
+    private Map<String, String> places() {
+        Map<String, String> places = new HashMap<>();
+        if (library != null) {
+            library.stock().present().forEach(barcode -> places.put(barcode, "slot"));
+            library.stock().inMailSlots().forEach(barcode -> places.put(barcode, "mail_slot"));
+            library.drives().forEach(drive -> places.put(drive.cartridge(), "drive"));
+            library.stock().stuck().forEach(barcode -> places.put(barcode, "stuck"));
+            library.stock().wanted().forEach(barcode -> places.putIfAbsent(barcode, "wanted"));
+            places.remove("");
+        }
+        return places;
+    }
+
+    private void jobs() throws IOException {
+        List<JobFiles.Job> all = new JobFiles(store.storage()).jobs();
+        List<JobFiles.Job> jobs = IntStream.range(0, all.size())
+                .filter(i -> i >= all.size() - LAST_JOBS || state(all.get(i)).matches("waiting|running"))
+                .mapToObj(all::get)
+                .toList();
+        Iterator<String> lines = table(
+                List.of("job", "requested", "state", ""),
+                jobs.stream()
+                        .map(job -> List.of(
+                                job.request().text(),
+                                since(job.request().seconds()) + " ago",
+                                state(job),
+                                detail(job))));
+        for (JobFiles.Job job : jobs) {
+            out.row(NamedValues.shownAs(lines.next())
+                    .text("kind", "job")
+                    .text("job", job.request().kind())
+                    .texts("arguments", job.request().arguments())
+                    .unsigned("requested", job.request().seconds())
+                    .text("state", state(job))
+                    .text("detail", detail(job)));
+        }
+    }
+
+    private String state(JobFiles.Job job) {
+        JobReport report = job.report();
+        if (report == null) {
+            return job.cancelled() || now - job.request().seconds() > JobRunner.EXPIRY_SECONDS ? "stopped" : "waiting";
+        }
+        return !report.isFinal() && progress.agent() != ArchiveProgress.Agent.RUNNING
+                ? "stopped"
+                : report.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String detail(JobFiles.Job job) {
+        JobReport report = job.report();
+        return report == null ? "" : report.isFinal() ? report.failure() : report.progress();
+    }
+
+    /** Shows the heading if there are rows, and returns their lines. */
+    private Iterator<String> table(List<String> heading, Stream<List<String>> rows) {
+        List<String> lines = Columns.leftAligned(Stream.concat(Stream.of(heading), rows)
+                .map(row -> row.stream().map(ShownText::of).toList())
+                .toList());
+        if (lines.size() > 1) {
+            out.decoration("\n" + lines.getFirst() + "\n");
+        }
+        return lines.stream().skip(1).map(line -> line + "\n").iterator();
+    }
+
+    private String since(long seconds) {
+        return Amounts.longDuration(Math.max(0, now - seconds));
+    }
+}

@@ -1,0 +1,157 @@
+package org.scoutfs.app.tape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
+import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.StoreFacts;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.TapeSettings;
+import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.host.WallTime;
+import org.scoutfs.tape.cartridge.Label;
+
+/** From the status of an agent to what commands show. */
+public class TapeStoreStatusTest {
+    private static final LibraryReport.Queues QUEUES = new LibraryReport.Queues(3, 3 << 20, 0, 2);
+
+    private static final LibraryReport SOUND = new LibraryReport(
+            "",
+            List.of(new LibraryReport.Drive(
+                    "D1", "/dev/sg1", "idle", "", "", 0, false, List.of(new LibraryReport.Flag(9, "write protected")))),
+            List.of(),
+            0,
+            new LibraryReport.Stock(List.of("A1", "A2"), List.of(), List.of(), List.of(), List.of()),
+            new LibraryReport.Counts(2, 1, List.of(), 0, 0),
+            QUEUES);
+
+    public static final LibraryReport TROUBLED = new LibraryReport(
+            "",
+            List.of(
+                    new LibraryReport.Drive(
+                            "D1",
+                            "/dev/sg1",
+                            "in_use",
+                            "A1",
+                            "",
+                            1,
+                            true,
+                            List.of(new LibraryReport.Flag(20, "clean now"))),
+                    new LibraryReport.Drive(
+                            "D2",
+                            "/dev/sg2",
+                            "failed",
+                            "",
+                            "no answer",
+                            4,
+                            false,
+                            List.of(new LibraryReport.Flag(30, "hardware failure")))),
+            List.of(new LibraryReport.Flag(9, "see the device's manual")),
+            7,
+            new LibraryReport.Stock(
+                    List.of("A1", "B1"), List.of(), List.of("A2"), List.of(), List.of("one has no barcode")),
+            new LibraryReport.Counts(2, 0, List.of("A1"), 1, 0),
+            QUEUES);
+
+    @TempDir
+    Path place;
+
+    private ArchiveStore store;
+
+    @BeforeEach
+    void make() throws IOException {
+        new NewStore(2, 7, false).create(new DirectoryStorage(place, 1), new TapeSettings("far", "changer-1"));
+        store = ArchiveStore.open(place, 1);
+        for (String barcode : List.of("A1", "A2")) {
+            CartridgeRecord record =
+                    CartridgeRecord.of(new Label(store.tape().store(), barcode, 1, 4096, new WallTime(1, 0)));
+            store.tape()
+                    .cartridges()
+                    .put(
+                            barcode.equals("A1")
+                                    ? record.failed("bad\033block").atLeast(CartridgeRecord.State.SUSPECT)
+                                    : record);
+        }
+    }
+
+    /** Asking for the lock takes it from this process, so each question needs it anew. */
+    private <T> T served(LibraryReport report, long ageSeconds, Callable<T> question) throws Exception {
+        long seconds = Instant.now().getEpochSecond() - ageSeconds;
+        store.statuses().save("agent", "time " + seconds + "\narchives true\n" + report.lines());
+        try (ObjectStorage.Held _ = store.tryLock()) {
+            return question.call();
+        }
+    }
+
+    private List<Problem> problems() throws IOException {
+        return Problem.of(List.of(), List.of(new StoreFacts("/warm", ArchiveProgress.of(place.toString()), null)), 0);
+    }
+
+    @Test
+    void eachFaultIsAProblemAndSoIsNotKnowing() throws Exception {
+        assertThat(served(
+                        TROUBLED,
+                        0,
+                        () -> ArchiveProgress.of(place.toString()).tape().library()))
+                .isEqualTo(TROUBLED);
+        assertThat(served(SOUND, 0, this::problems)).isEmpty();
+        assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsArchiveStopped");
+        assertThat(served(SOUND, 700, this::problems)).map(Problem::alert).containsExactly("ScoutfsTapeUnserved");
+        assertThat(served(TROUBLED, 0, this::problems))
+                .map(problem -> problem.withoutFileNames().what())
+                .containsExactly(
+                        "files wait for the cartridge A2",
+                        "a tape drive or library fails: drive D2: no answer",
+                        "a cartridge is suspect: A1",
+                        "no empty cartridge is left",
+                        "a device reports TapeAlert: the changer, flag 9, see the device's manual",
+                        "a drive needs cleaning: D1",
+                        "a device reports TapeAlert: drive D2, flag 30, hardware failure");
+
+        store.statuses().save("agent", "time 1\narchives true\nonce true\n");
+        assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsTapeUnserved");
+    }
+
+    @Test
+    void theStatusNamesWhatToInsert() throws Exception {
+        String text = served(TROUBLED, 0, () -> InProcess.run("tape", "status", "--store", place.toString()))
+                .out();
+        assertThat(text)
+                .contains("uses changer-1 on far", "to write: 3 files", "to recall: 2 files", "put A2 into the library")
+                .containsPattern("D2 +/dev/sg2 +failed +4 +no answer; hardware failure\n")
+                .containsPattern("A1 +suspect +drive +0 B +1 +never +.*bad")
+                .containsPattern("A2 +empty +wanted")
+                .contains("also has 1 cartridge")
+                .doesNotContain("\033");
+        assertThat(served(TROUBLED, 0, () -> InProcess.run("tape", "status", "--json", "-s", place.toString()))
+                        .out())
+                .contains("\"insert\":[\"A2\"]", "\"waiting_bytes\":3145728", "\"where\":\"wanted\"");
+        assertThat(InProcess.run("tape", "status", "--store", place.toString()).out())
+                .containsPattern("A2 +empty +unknown")
+                .doesNotContain("to write");
+    }
+
+    @Test
+    void badBarcodesAreRefusedAndBatchesChangeFromAnyHost() throws Exception {
+        InProcess.Result label = InProcess.run("tape", "label", "-s", place.toString(), "a b");
+        assertThat(label.exitCode()).isEqualTo(64);
+        assertThat(label.err()).contains("'a b' is no barcode");
+        assertThat(InProcess.run("tape", "attach", "-s", place.toString(), "--batch", "1G", "--wait", "2h")
+                        .out())
+                .contains("on far", "restart it");
+        assertThat(store.tape().settings()).isEqualTo(new TapeSettings("far", "changer-1").withBatches(1 << 30, 7200));
+    }
+}

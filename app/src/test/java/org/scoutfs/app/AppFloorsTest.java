@@ -41,7 +41,7 @@ class AppFloorsTest {
             "archive.stage archive.release archive.review archive.prune",
             "archive.jobs",
             "archive.copy archive.restore",
-            "archive.history archive.verify archive.status",
+            "archive.history archive.verify archive.status archive.repack",
             "archive.agent",
             "archive",
             "app.bulk app.facts app.requests app.quota",

@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "With --budget a run searches for missing objects, then reads on where the last run has ended."
-                    + " scoutfs-verify@MOUNT.timer starts one each day.",
+                    + " scoutfs-verify@MOUNT.timer starts one each day."
+                    + " Copies on tape are only compared with the indexes: 'scoutfs tape verify' reads them.",
             "",
             "Examples:",
             "  scoutfs archive verify -p /mnt/volume --store /mnt/tape /mnt/volume/a/file",

@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.UnreadCartridges;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentTroubles;
@@ -16,6 +18,7 @@ import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.store.VerifyState.Part;
 import org.scoutfs.archive.verify.ScheduledVerification;
+import org.scoutfs.archive.verify.TapeCopy;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -56,10 +59,16 @@ final class VerifyReport {
         }
         if (state != null) {
             String problem = state.problem(nowSeconds);
+            if (problem.isEmpty() && store.isTape()) {
+                problem = UnreadCartridges.problem(store.tape(), state.maxAgeSeconds(), nowSeconds);
+            }
             if (!problem.isEmpty()) {
                 values.text("problem", problem);
             }
             addRounds(values, state);
+        }
+        if (store.isTape()) {
+            addOldestCartridge(values);
         }
         values.unsigned("damaged_files", damaged.size());
         int named = 0;
@@ -70,6 +79,14 @@ final class VerifyReport {
             }
         }
         return values;
+    }
+
+    private void addOldestCartridge(NamedValues values) throws IOException {
+        List<CartridgeRecord> cartridges = UnreadCartridges.since(store.tape(), Long.MAX_VALUE);
+        if (!cartridges.isEmpty()) {
+            values.text("oldest_cartridge", cartridges.getFirst().barcode());
+            time(values, "oldest_cartridge_last_read", cartridges.getFirst().verifiedSeconds());
+        }
     }
 
     private void addRounds(NamedValues values, VerifyState state) throws FsException, IOException {
@@ -124,12 +141,15 @@ final class VerifyReport {
         ArchiveRecord record = record(ino);
         ReadTimes.Times when = record == null ? ReadTimes.Times.NEVER : times(record);
         DamageNotes.Note note = damaged.contains(ino) ? store.damage().get(ino) : null;
+        TapeCopy onTape = record != null && store.isTape() ? TapeCopy.of(store, record.place()) : null;
         boolean isDamaged = record != null
-                && note != null
-                && note.place().equals(record.place().toString());
+                        && note != null
+                        && note.place().equals(record.place().toString())
+                || onTape != null && onTape.isMissing();
         String text = record == null
                 ? "no copy"
                 : (isDamaged ? "damaged; " : "")
+                        + (onTape == null ? "" : onTape.text() + "; ")
                         + (when.readSeconds() == 0 ? "never read" : "read " + text(when.readSeconds()))
                         + (when.comparedSeconds() > when.readSeconds()
                                 ? "; cold, checksum compared " + text(when.comparedSeconds())
@@ -145,6 +165,9 @@ final class VerifyReport {
 
     /** A repaired copy has the digest of the one that it replaces, but not its times. */
     private ReadTimes.Times times(ArchiveRecord record) throws IOException {
+        if (store.isTape()) {
+            return new ReadTimes.Times(TapeCopy.of(store, record.place()).verifiedSeconds(), 0);
+        }
         return times.of(record.place()).since(record.archivedSeconds());
     }
 

@@ -13,6 +13,9 @@ import picocli.CommandLine.Command;
             LabelCommand.class,
             ImportCommand.class,
             ExportCommand.class,
+            VerifyCommand.class,
+            RepackCommand.class,
+            LoseCommand.class,
             DrainCommand.class,
             AttachCommand.class,
             SelftestCommand.class

@@ -4,12 +4,19 @@ import java.util.Map;
 import org.scoutfs.archive.jobs.LabelJob;
 import org.scoutfs.archive.jobs.LibraryJobs;
 import org.scoutfs.archive.jobs.TapeJob;
+import org.scoutfs.archive.repack.CartridgeCheck;
+import org.scoutfs.archive.repack.Losses;
+import org.scoutfs.archive.repack.Repack;
 
 /** What commands can ask of the process with the tape drives. */
 public final class JobKinds {
     /** By their names in requests. */
     public static final Map<String, TapeJob> ALL = Map.ofEntries(
             Map.entry(LabelJob.KIND, LabelJob::run),
+            Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
+            Map.entry(Repack.KIND, Repack::run),
+            Map.entry(Losses.LOSE, Losses::lose),
+            Map.entry(Losses.UNDO, Losses::undo),
             Map.entry(LibraryJobs.IMPORT, LibraryJobs::takeIn),
             Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
             Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));

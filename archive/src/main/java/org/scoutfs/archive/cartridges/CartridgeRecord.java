@@ -71,6 +71,23 @@ public record CartridgeRecord(
         return new CartridgeRecord(label, last, bytes, worse, errors, verifiedSeconds, problem);
     }
 
+    /** Whether a file may have its only copy on it. */
+    public boolean isTrusted() {
+        return state.compareTo(State.SUSPECT) < 0;
+    }
+
+    /** After all of it was read. One that was suspect and is sound stays closed for writing. */
+    public CartridgeRecord verified(long seconds, boolean sound) {
+        State next = sound && state == State.SUSPECT ? State.FULL : state;
+        return new CartridgeRecord(label, last, bytes, next, errors, seconds, problem);
+    }
+
+    /** It is not lost after all. */
+    public CartridgeRecord found() {
+        State next = state == State.LOST ? State.SUSPECT : state;
+        return new CartridgeRecord(label, last, bytes, next, errors, verifiedSeconds, problem);
+    }
+
     public CartridgeRecord failed(String why) {
         return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why);
     }

@@ -3,6 +3,7 @@ package org.scoutfs.archive.cartridges;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,6 +18,7 @@ import org.scoutfs.tape.cartridge.Label;
 /** The records of all cartridges of a store, read once. All threads. */
 public final class CartridgeRecords {
     private static final String PREFIX = "tape/cartridges/";
+    private static final String RETIRED = "tape/retired/";
 
     private final ObjectStorage storage;
     private final ReentrantLock changing = new ReentrantLock();
@@ -40,28 +42,35 @@ public final class CartridgeRecords {
             if (!known.containsKey(barcode) && CartridgeRecord.isBarcode(barcode)) {
                 known.put(barcode, CartridgeRecord.decode(storage.get(PREFIX + barcode)));
             }
+            return known.get(barcode);
         } catch (NoSuchFileException e) {
-            // not of this store
+            return null;
         } catch (IllegalArgumentException e) {
             damaged.add(barcode);
+            return null;
         } finally {
             changing.unlock();
         }
-        return known.get(barcode);
     }
 
     /** By barcode. */
     public List<CartridgeRecord> all() throws IOException {
-        if (!complete) {
-            List<String> barcodes = new ArrayList<>();
-            storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
-            for (String barcode : barcodes) {
-                load(barcode);
+        // another thread may forget them meanwhile
+        changing.lock();
+        try {
+            if (!complete) {
+                List<String> barcodes = new ArrayList<>();
+                storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
+                for (String barcode : barcodes) {
+                    load(barcode);
+                }
+                // an empty listing may be that of a store that is not mounted
+                complete = !barcodes.isEmpty();
             }
-            // an empty listing may be that of a store that is not mounted
-            complete = !barcodes.isEmpty();
+            return List.copyOf(known.values());
+        } finally {
+            changing.unlock();
         }
-        return List.copyOf(known.values());
     }
 
     /** Whether no record was read or written so far. Asks no storage. */
@@ -74,9 +83,14 @@ public final class CartridgeRecords {
         return new TreeSet<>(damaged);
     }
 
+    /** @throws IOException also for the first record of a cartridge that was retired */
     public void put(CartridgeRecord record) throws IOException {
         changing.lock();
         try {
+            if (!known.containsKey(record.barcode()) && isRetired(record.label())) {
+                throw new IOException("the cartridge " + record.barcode() + " was retired; to use it again, erase it"
+                        + " with mt and label it");
+            }
             storage.put(PREFIX + record.barcode(), record.encode());
             known.put(record.barcode(), record);
             damaged.remove(record.barcode());
@@ -96,6 +110,37 @@ public final class CartridgeRecords {
         } finally {
             changing.unlock();
         }
+    }
+
+    /** Removes the record of a cartridge that has nothing needed, and keeps its label from getting another. */
+    public void retire(Label label) throws IOException {
+        changing.lock();
+        try {
+            storage.put(retired(label.barcode(), label.labelling()), new byte[0]);
+            known.remove(label.barcode());
+            storage.delete(List.of(PREFIX + label.barcode()));
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    public boolean isRetired(Label label) throws IOException {
+        return isRetired(label.barcode(), label.labelling());
+    }
+
+    boolean isRetired(String barcode, long labelling) throws IOException {
+        return storage.info(retired(barcode, labelling)) != null;
+    }
+
+    /** Whether a cartridge with this barcode was, under any label. */
+    public boolean wasRetired(String barcode) throws IOException {
+        List<ObjectStorage.Info> labels = new ArrayList<>();
+        storage.forEach(RETIRED + barcode + "/", labels::add);
+        return !labels.isEmpty();
+    }
+
+    private static String retired(String barcode, long labelling) {
+        return RETIRED + barcode + "/" + HexFormat.of().toHexDigits(labelling);
     }
 
     void forget() {

@@ -115,6 +115,24 @@ final class PieceLists {
         }
     }
 
+    /** Removes the addresses in an archive that is given up from the list of an archive with origins. */
+    void remove(String origins, String archive) throws IOException {
+        lock.lock();
+        try {
+            List<String> lines = new ArrayList<>(lines(origins));
+            if (lines.removeIf(line -> line.contains(" " + archive + "@"))) {
+                forget();
+                if (lines.isEmpty()) {
+                    storage.delete(List.of(PREFIX + origins));
+                } else {
+                    storage.put(PREFIX + origins, (String.join("\n", lines) + "\n").getBytes(US_ASCII));
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     void forget() {
         recent.clear();
         none.clear();

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.tape.cartridge.Address;
@@ -63,6 +65,70 @@ public final class TapeData {
         indexes.put(name, archive);
         lists.add(label, archive);
         cartridges.change(label, record -> record.appended(archive.place()));
+    }
+
+    /** Adds to the lists of pieces what they lack of a recorded archive. */
+    public void recordPieces(Label label, Archive archive) throws IOException {
+        lists.add(label, archive);
+    }
+
+    /** The number of the last tape file that the record or an index names. */
+    public int lastArchive(CartridgeRecord cartridge) throws IOException {
+        return indexed(cartridge.barcode()).stream()
+                .filter(index -> index.labelling() == cartridge.label().labelling())
+                .mapToInt(Address::fileNumber)
+                .reduce(cartridge.last().fileNumber(), Math::max);
+    }
+
+    private List<Address> indexed(String barcode) throws IOException {
+        List<Address> all = new ArrayList<>();
+        storage.forEach(ARCHIVES + barcode + "/", object -> {
+            Address index = Address.parse(object.name().substring(ARCHIVES.length()) + "@0");
+            return index == null || all.add(index);
+        });
+        return all;
+    }
+
+    /** Removes what it has of the labellings of a cartridge that were replaced or retired. Can be repeated. */
+    public void removeFormerArchives(String barcode) throws IOException {
+        CartridgeRecord now = cartridges.get(barcode);
+        for (Address index : indexed(barcode)) {
+            if (now == null
+                    ? cartridges.isRetired(barcode, index.labelling())
+                    : now.label().labelling() != index.labelling()) {
+                remove(index);
+            }
+        }
+    }
+
+    private void remove(Address index) throws IOException {
+        Archive archive = archive(index);
+        Set<String> origins = new TreeSet<>();
+        for (Member member : archive == null ? List.<Member>of() : archive.members()) {
+            if (member.origin() != null) {
+                origins.add(member.origin().archive());
+            }
+        }
+        for (String list : origins) {
+            lists.remove(list, index.archive());
+        }
+        DeadCopies.remove(storage, index);
+        storage.delete(List.of(ARCHIVES + index.archive()));
+    }
+
+    /** When the first archive of a cartridge was recorded, as a Unix time; 0 if that is not known. */
+    long firstWrittenSeconds(Label label) throws IOException {
+        ObjectStorage.Info index = storage.info(ARCHIVES + address(label, 1).archive());
+        return index == null ? 0 : index.modifiedSeconds();
+    }
+
+    private static Address address(Label label, int fileNumber) {
+        return new Address(label.barcode(), label.labelling(), fileNumber, 0);
+    }
+
+    /** Null if its index is missing or damaged. */
+    public @Nullable Archive archive(Label label, int fileNumber) throws IOException {
+        return archive(address(label, fileNumber));
     }
 
     /** The archive with an address; null if its index is missing or damaged. */
@@ -131,17 +197,25 @@ public final class TapeData {
 
     private @Nullable TapePiece piece(Address origin, int number) throws IOException {
         for (Address address : locate(origin, number)) {
-            Archive archive = archive(address);
-            Member member = archive == null ? null : memberAt(archive, address.offset());
-            if (archive != null
-                    && member != null
-                    && !member.isVoid()
-                    && member.piece() == number
-                    && origin.equals(Objects.requireNonNullElse(member.origin(), address))) {
-                return new TapePiece(address, archive.place(), member);
+            TapePiece piece = pieceAt(address, origin, number);
+            if (piece != null) {
+                return piece;
             }
         }
         return null;
+    }
+
+    /** Null unless the index has that piece of that copy at an address. */
+    public @Nullable TapePiece pieceAt(Address address, Address origin, int number) throws IOException {
+        Archive archive = archive(address);
+        Member member = archive == null ? null : memberAt(archive, address.offset());
+        return archive != null
+                        && member != null
+                        && !member.isVoid()
+                        && member.piece() == number
+                        && origin.equals(Objects.requireNonNullElse(member.origin(), address))
+                ? new TapePiece(address, archive.place(), member)
+                : null;
     }
 
     private static @Nullable Member memberAt(Archive archive, long offset) {

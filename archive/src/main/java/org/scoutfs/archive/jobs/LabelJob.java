@@ -151,11 +151,12 @@ public final class LabelJob {
     private String write(Mount mount, String barcode) throws IOException {
         CartridgeRecord record = data.cartridges().get(barcode);
         // Without a robot, the cartridge of the record may stand on a shelf.
+        // The indexes of a lost one are what repack needs to make its copies anew.
         if (record != null
-                ? record.state() != State.LOST && !(record.isEmpty() && library.hasRobot())
+                ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
                 : hasTraces(barcode)) {
             throw new UnfitException("this cartridge is blank, but the store has one with that barcode: take another"
-                    + " barcode, or give the former cartridge up with 'scoutfs tape lose'");
+                    + " barcode, or give the former cartridge up with 'scoutfs tape lose' and 'repack'");
         }
         int blockBytes = job.libraries().settings(job.store()).blockBytes();
         Label label = Label.create(job.host(), data.store(), barcode, blockBytes);
@@ -188,9 +189,9 @@ public final class LabelJob {
             throw new UnfitException(
                     "it has archives of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
         }
-        if (record != null ? !record.isEmpty() && record.state() != State.LOST : hasTraces(barcode)) {
+        if (record != null ? !record.isEmpty() : hasTraces(barcode)) {
             throw new UnfitException("the store has archives on another cartridge with that barcode; if that is gone,"
-                    + " give it up with 'scoutfs tape lose'");
+                    + " give it up with 'scoutfs tape lose' and 'repack'");
         }
         data.cartridges().put(CartridgeRecord.of(label));
         return " had its label, and is now recorded";

@@ -6,7 +6,8 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Place;
 
 /**
- * The contents of one file in the store: an object of its own, or a part of a pack.
+ * The contents of one file in the store: an object of its own, or a part of a pack. On tape, its place is its origin,
+ * and has no digest.
  *
  * @param object of the storage, as it was listed
  * @param packed null if the object is the file's own

@@ -177,8 +177,14 @@ public final class Prune {
             FileNeeds files = new FileNeeds(volume, store, chains, report, now);
             Repacker repacker = new Repacker(store, deletions, report, now, options.dryRun(), alone);
             try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
-                new Sweep(store, needs, files, next, unindexed, deletions, repacker, report)
-                        .run(contents, lists, cutOff);
+                Sweep sweep = new Sweep(store, needs, files, next, unindexed, deletions, repacker, report);
+                if (store.isTape()) {
+                    try (TapeSweep tapes = new TapeSweep(store, store.deadCopies(), sweep, report, memoryBytes)) {
+                        tapes.run(cutOff, besideAgent ? now : 0, deletions, options.dryRun());
+                    }
+                } else {
+                    sweep.run(contents, lists, cutOff);
+                }
             }
 
             Orphans orphans = new Orphans(store, deletions, memoryBytes);
@@ -208,6 +214,9 @@ public final class Prune {
             report.line((options.dryRun() ? "would remove " : "removed ") + Counted.of(result.states, "state")
                     + " of the catalog, and " + Counted.of(pruned.segments().size(), "segment") + " with "
                     + pruned.bytes() + " bytes");
+        }
+        if (store.isTape() && result.bytes > 0) {
+            report.line("the bytes stay on the cartridges until 'scoutfs tape repack' leaves them out");
         }
         String why = result.objects + result.moved + pruned.bytes() == 0
                 ? ""

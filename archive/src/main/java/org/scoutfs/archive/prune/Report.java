@@ -56,6 +56,15 @@ final class Report {
         }
     }
 
+    /** Copies in an archive on tape, which repack leaves out from now on. */
+    void noted(String archive, long copies, long copyBytes) {
+        objects += copies;
+        bytes += copyBytes;
+        if (dryRun && copies > 0) {
+            line("would give up " + Counted.of(copies, "object") + " in the archive " + archive);
+        }
+    }
+
     Prune.Result result(int states) {
         return new Prune.Result(objects, bytes, states, kept, moved, problems);
     }

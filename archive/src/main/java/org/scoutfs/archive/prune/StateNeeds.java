@@ -48,7 +48,7 @@ final class StateNeeds implements AutoCloseable {
         }
     }
 
-    private static String key(String object, long offset) {
+    static String key(String object, long offset) {
         return object + " " + HexFormat.of().toHexDigits(offset) + " ";
     }
 

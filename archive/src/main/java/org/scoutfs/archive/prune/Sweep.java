@@ -83,6 +83,15 @@ final class Sweep {
         });
         deletions.flush();
         repacker.finish();
+        reportWaiting();
+    }
+
+    /** For copies on tape, which are asked for in the order of their origins. */
+    boolean needs(Place.Part origin, Copy copy) throws FsException, IOException {
+        return named.needs(origin) || isNeeded(copy);
+    }
+
+    void reportWaiting() {
         if (waiting > 0) {
             report.line("kept " + Counted.of(waiting, "object") + " that the running agent's next state of the catalog"
                     + " may need; prune again after that state, or while no agent runs");

@@ -109,7 +109,7 @@ public final class Sources {
         stores.forEach(store -> store.uses().add(ino, seconds));
     }
 
-    List<ArchiveStore> stores() {
+    public List<ArchiveStore> stores() {
         return stores;
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.UnreadCartridges;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.AgentStatuses;
@@ -123,6 +124,10 @@ public record ArchiveProgress(
         String unverified = verification == null
                 ? ""
                 : verification.problem(clock.wallTime().seconds());
+        if (unverified.isEmpty() && verification != null && store.isTape()) {
+            unverified = UnreadCartridges.problem(
+                    store.tape(), verification.maxAgeSeconds(), clock.wallTime().seconds());
+        }
         ArchiveProgress progress = new ArchiveProgress(
                 store.fsid(),
                 agent,

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.cartridges.DeadCopies;
 import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
@@ -139,6 +140,20 @@ public final class ArchiveStore implements AutoCloseable {
     /** Only of a store that {@link #isTape}. */
     public TapeData tape() {
         return Objects.requireNonNull(tape, "no tape store");
+    }
+
+    /** Only of a store that {@link #isTape}: the notes that hold in the present {@link #history}. */
+    public DeadCopies deadCopies() throws IOException {
+        return new DeadCopies(storage, history());
+    }
+
+    /** A word that changes whenever an agent begins a new history, in which seqs and inode numbers mean other files. */
+    public String history() throws IOException {
+        StoreHistory history = StoreHistory.read(storage);
+        return Long.toHexString(fsid()) + "."
+                + (history == null
+                        ? "0.0.0"
+                        : history.begins().size() + "." + history.firstState() + "." + history.checksSeq());
     }
 
     /** Whether small files share objects. */

@@ -124,7 +124,7 @@ final class TapeLayout implements Layout {
     public void requireTrusted(Place place) throws IOException {
         for (TapePiece piece : find(place).pieces) {
             CartridgeRecord cartridge = data.cartridgeOf(piece.address());
-            if (cartridge == null || cartridge.state().compareTo(CartridgeRecord.State.SUSPECT) >= 0) {
+            if (cartridge == null || !cartridge.isTrusted()) {
                 throw new RejectedObjectException(
                         "its copy is on the cartridge " + piece.address().barcode()
                                 + ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs tape repack'");

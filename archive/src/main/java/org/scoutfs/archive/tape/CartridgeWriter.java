@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.CartridgeRecord.State;
@@ -28,12 +30,13 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Mount;
 
 /**
- * Appends to the cartridges of a store, one after the other, and records what the drive confirms. A store has one at a
- * time. After an exception it is closed, and what it has not reported is added to a new one. One thread.
+ * Appends to the cartridges of a store, one after the other, and records what the drive confirms. Two of them take
+ * turns at a cartridge. After an exception it is closed, and what it has not reported is added to a new one. One
+ * thread.
  */
 public final class CartridgeWriter implements AutoCloseable {
     /** It gives the drive up when it has had it so long, and others have waited so long. */
-    private static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** A cartridge is closed after so many. One may be the drive's fault, or a speck of dust. */
     private static final int MAX_WRITE_ERRORS = 3;
@@ -44,6 +47,8 @@ public final class CartridgeWriter implements AutoCloseable {
     private final Host host;
     private final BooleanSupplier stop;
     private final Listener listener;
+    private Predicate<String> destinations = _ -> true;
+    private @Nullable CartridgeTurns source;
     private @Nullable Loaded loaded;
 
     /** Gets each archive when it is safe on tape and recorded in the store, in order. */
@@ -63,6 +68,18 @@ public final class CartridgeWriter implements AutoCloseable {
         this.host = host;
         this.stop = stop;
         this.listener = listener;
+    }
+
+    /**
+     * For repack, before the first use.
+     *
+     * @param barcodes it writes only on these
+     * @param beside gets its drive together with each of them, so that two such writers cannot deadlock
+     */
+    public CartridgeWriter copyingTo(Predicate<String> barcodes, @Nullable CartridgeTurns beside) {
+        destinations = barcodes;
+        source = beside;
+        return this;
     }
 
     /** @return false if the source has failed; the transfer says why, and other files can follow */
@@ -102,15 +119,20 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     private boolean givesWay(Loaded in) {
-        return host.clock().nanoTime() - in.sinceNanos >= TURN_NANOS && in.mount.othersWaitNanos() >= TURN_NANOS;
+        return host.clock().nanoTime() - in.sinceNanos >= TURN_NANOS && in.mount.othersWaitNanos() >= TURN_NANOS
+                || source != null && source.isOver();
     }
 
     private Loaded load() throws IOException {
-        if (loaded == null) {
+        while (loaded == null) {
             Library library = libraries.of(store);
             CartridgeRecord next = choose(library);
-            Mount mount = library.mount(next.barcode(), stop);
+            Mount mount = source == null ? library.mount(next.barcode(), stop) : source.mountBeside(next.barcode());
             try {
+                if (!isOpen(next.label())) {
+                    // repack or the other writer has had it meanwhile
+                    continue;
+                }
                 Appender appender = attempt(mount, next.label(), () -> append(mount, next.label()));
                 loaded = new Loaded(mount, next.label(), appender, host.clock().nanoTime());
             } finally {
@@ -125,7 +147,7 @@ public final class CartridgeWriter implements AutoCloseable {
     /** The fullest one that is open and in the library. */
     private CartridgeRecord choose(Library library) throws IOException {
         List<CartridgeRecord> open = data.cartridges().all().stream()
-                .filter(record -> record.state() == State.OPEN)
+                .filter(record -> record.state() == State.OPEN && destinations.test(record.barcode()))
                 .sorted(Comparator.comparingLong(CartridgeRecord::bytes).reversed())
                 .toList();
         if (open.isEmpty()) {
@@ -165,9 +187,14 @@ public final class CartridgeWriter implements AutoCloseable {
         });
     }
 
+    private boolean isOpen(Label label) throws IOException {
+        CartridgeRecord record = data.cartridges().get(label.barcode());
+        return record != null && record.label().equals(label) && record.state() == State.OPEN;
+    }
+
     private CartridgeRecord current(Label label) throws IOException {
         CartridgeRecord record = data.cartridges().get(label.barcode());
-        if (record == null || !record.label().equals(label) || record.state() != State.OPEN) {
+        if (record == null || !isOpen(label)) {
             throw new IOException("the cartridge " + label.barcode() + " was closed while it was loaded");
         }
         return record;
@@ -206,7 +233,8 @@ public final class CartridgeWriter implements AutoCloseable {
         try {
             return step.run();
         } catch (UncheckedIOException e) {
-            throw new IOException("the warm place does not take the index: " + Reason.of(e.getCause()), e);
+            throw new IOException(
+                    "the warm place does not take the index: " + Reason.of(Objects.requireNonNull(e.getCause())), e);
         } catch (TapeException | RefusedException | UnknownFilesException e) {
             mount.failed(e);
             data.cartridges().change(label, record -> after(record, e));

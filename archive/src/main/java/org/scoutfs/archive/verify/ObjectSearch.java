@@ -57,8 +57,29 @@ final class ObjectSearch {
     /** @throws IOException if the store does not answer */
     Found find(Collection<CurrentCopy> copies) throws IOException {
         Found found = new Found(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        find(copies.stream().map(copy -> new Sought(copy, copy.place())).toList(), 0, found);
+        if (store.isTape()) {
+            findOnTape(copies, found);
+        } else {
+            find(copies.stream().map(copy -> new Sought(copy, copy.place())).toList(), 0, found);
+        }
         return found;
+    }
+
+    /** They count as cold. In the order of archives, so that each index is read once. */
+    private void findOnTape(Collection<CurrentCopy> copies, Found found) throws IOException {
+        String last = "";
+        for (CurrentCopy copy : copies.stream()
+                .sorted(Comparator.comparing(one -> one.place().object()))
+                .toList()) {
+            objects += copy.place().object().equals(last) ? 0 : 1;
+            last = copy.place().object();
+            try {
+                store.inspect(copy.place());
+                found.cold.add(copy);
+            } catch (ObjectException e) {
+                found.lost.add(new Lost(copy, e));
+            }
+        }
     }
 
     private void find(List<Sought> copies, int hops, Found found) throws IOException {

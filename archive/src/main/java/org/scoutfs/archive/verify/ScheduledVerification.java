@@ -14,7 +14,6 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.store.VerifyState;
@@ -88,23 +87,14 @@ public final class ScheduledVerification {
         VerifyState saved = saved(store);
         long maxAge = options.maxAgeSeconds != null ? options.maxAgeSeconds : saved == null ? 0 : saved.maxAgeSeconds();
         this.state = saved == null || saved.firstSeconds() == 0
-                ? new VerifyState(history(store), maxAge, beganSeconds, beganSeconds, Map.of())
-                : new VerifyState(history(store), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
-    }
-
-    /** Changes whenever an agent begins a new history, in which seqs mean other files. */
-    private static String history(ArchiveStore store) throws IOException {
-        StoreHistory history = StoreHistory.read(store.storage());
-        return Long.toHexString(store.fsid()) + "."
-                + (history == null
-                        ? "0.0.0"
-                        : history.begins().size() + "." + history.firstState() + "." + history.checksSeq());
+                ? new VerifyState(store.history(), maxAge, beganSeconds, beganSeconds, Map.of())
+                : new VerifyState(store.history(), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
     }
 
     /** The state of a store. After a change of history its rounds begin anew. Null if there was no run yet. */
     public static @Nullable VerifyState saved(ArchiveStore store) throws IOException {
         VerifyState saved = VerifyState.read(store.storage());
-        if (saved == null || saved.history().equals(history(store))) {
+        if (saved == null || saved.history().equals(store.history())) {
             return saved;
         }
         VerifyRound complete = saved.round(Part.READ);
@@ -211,7 +201,7 @@ public final class ScheduledVerification {
         Map<Long, FileFacts> files = new HashMap<>();
         facts.stream().filter(file -> !isLeftOut(file)).forEach(file -> files.put(file.ino(), file));
         Map<Long, CurrentCopy> copies = CurrentCopy.of(facts, store);
-        Set<Long> cold = options.restoreCold ? Set.of() : verifier.cold(copies.values());
+        Set<Long> cold = options.restoreCold && !store.isTape() ? Set.of() : verifier.cold(copies.values());
         for (int first = 0, end = 0; first < entries.size(); first = end) {
             long spent = budget.spentBytes();
             for (; end < entries.size() && budget.spentBytes() - spent < STEP_BYTES; end++) {

@@ -67,7 +67,10 @@ final class SoundCopies {
     /** A cold copy has the length and the checksum with which it was written. */
     void compared(Place place) {
         cold++;
-        note(place, new ReadTimes.Times(0, clock.wallTime().seconds()));
+        // tapes have one date for each cartridge
+        if (!store.isTape()) {
+            note(place, new ReadTimes.Times(0, clock.wallTime().seconds()));
+        }
     }
 
     private void note(Place place, ReadTimes.Times when) {

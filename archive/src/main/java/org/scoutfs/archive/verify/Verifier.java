@@ -43,7 +43,8 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Reads back from one store what the records of files name, and its catalog, and compares checksums. Records of earlier
- * releases get their SHA-256, which changes the ctime of their files once. One thread.
+ * releases get their SHA-256, which changes the ctime of their files once. Copies on tape are only compared with the
+ * indexes. One thread.
  */
 public final class Verifier {
     /** About a pack of small files. */
@@ -82,6 +83,7 @@ public final class Verifier {
     private long unarchived;
     private long excluded;
     private long repaired;
+    private long suspect;
     private int damagedStates;
 
     /**
@@ -108,8 +110,8 @@ public final class Verifier {
         this.sources = sources;
         this.clock = clock;
         this.log = log;
-        this.options = options;
-        this.repairer = options.repair ? new Repairer(volume, sources, clock) : null;
+        this.options = store.isTape() ? new Options(options.repair, false) : options;
+        this.repairer = options.repair ? new Repairer(volume, sources, clock, log) : null;
         this.run = new FileRun(volume, clock, log, this::verifyNow);
         this.sound = new SoundCopies(volume, store, clock, log);
         this.search = new ObjectSearch(store);
@@ -222,6 +224,9 @@ public final class Verifier {
             ObjectSearch.Found found = search(copies);
             found.lost().forEach(one -> done.add(one.copy().ino()));
             for (CurrentCopy copy : found.cold()) {
+                if (store.isTape() && (noted.contains(copy.ino()) || isSuspect(copy.place()))) {
+                    continue;
+                }
                 sound.compared(copy.place());
                 sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), copy.record());
                 done.add(copy.ino());
@@ -377,10 +382,13 @@ public final class Verifier {
     /**
      * @param record that names the place, if one does
      * @param current whether that covers all that the file holds
-     * @return whether it was read
+     * @return whether a note of damage is obsolete
      */
     private boolean readOrCompare(VolumeFile file, Place place, @Nullable ArchiveRecord record, boolean current)
             throws FsException, IOException {
+        if (store.isTape()) {
+            return compareWithIndexes(place);
+        }
         String expected = record == null ? "" : record.sha256();
         String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
         String sum;
@@ -405,10 +413,36 @@ public final class Verifier {
         return true;
     }
 
+    /** A sound index does not outweigh a read that has failed. @return whether a note of damage is obsolete */
+    private boolean compareWithIndexes(Place place) throws IOException {
+        store.inspect(place);
+        if (isSuspect(place)) {
+            if (noted.contains(place.name().ino())) {
+                store.requireTrusted(place);
+            }
+            suspect++;
+        }
+        sound.compared(place);
+        return true;
+    }
+
+    private boolean isSuspect(Place place) throws IOException {
+        try {
+            store.requireTrusted(place);
+            return false;
+        } catch (ObjectException e) {
+            return true;
+        }
+    }
+
     private void repair(long ino, VolumeFile file, VolumeFile.State state, ObjectException why)
             throws IOException, FsException {
         if (repairer == null) {
             throw why;
+        }
+        if (store.isTape()) {
+            throw new DamagedObjectException(
+                    why.getMessage() + "; copies on tape are made anew by 'scoutfs tape repack'");
         }
         try {
             repairer.repair(ino, file, state, store);
@@ -467,13 +501,15 @@ public final class Verifier {
     }
 
     public String summary() {
+        String compared = store.isTape() ? "; on tape, compared with the indexes " : "; cold, compared by checksum ";
         VerifyRound.Counts counts = counts();
         return "verified " + counts.copies() + " objects, " + sound.sizeBytes() + " bytes; damaged or missing "
                 + run.failed()
                 + "; not archived at their present version " + unarchived
                 + (repairer == null ? "" : "; made anew " + repaired)
                 + (excluded == 0 ? "" : "; left out by a rule " + excluded)
-                + (counts.cold() == 0 ? "" : "; cold, compared by checksum " + counts.cold())
+                + (counts.cold() == 0 ? "" : compared + counts.cold())
+                + (suspect == 0 ? "" : ", on suspect cartridges " + suspect)
                 + (counts.wrongSums() == 0 ? "" : "; with a wrong given sum " + counts.wrongSums())
                 + (damagedStates == 0 ? "" : "; damaged states of the catalog " + damagedStates);
     }

@@ -8,10 +8,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.MemorySegment;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.TapeObject;
@@ -93,6 +98,7 @@ public final class TapeFixture {
     private final Path directory;
     private final Map<Agent, FutureTask<Boolean>> agents = new LinkedHashMap<>();
     private final Map<Long, byte[]> contents = new HashMap<>();
+    private final Set<Path> locks = new HashSet<>();
     private int slots;
     private long processes;
     private long ids = 10;
@@ -141,9 +147,48 @@ public final class TapeFixture {
     public List<ArchiveStore> stores() throws IOException {
         List<ArchiveStore> stores = new ArrayList<>();
         for (Path place : places) {
-            stores.add(ArchiveStore.open(place, ++processes));
+            stores.add(ArchiveStore.open(withLocks(place, ++processes), processes));
         }
         return stores;
+    }
+
+    /** Locks are in memory: a process that asks for its own file lock loses it. */
+    private ObjectStorage withLocks(Path place, long process) {
+        ObjectStorage files = new DirectoryStorage(place, process);
+        InvocationHandler handler = (_, method, arguments) -> {
+            try {
+                return switch (method.getName()) {
+                    case "isLocked" -> locks.contains(place.resolve((String) arguments[0]));
+                    case "tryLock" -> lock(place.resolve((String) arguments[0]));
+                    default -> method.invoke(files, arguments);
+                };
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (ObjectStorage)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ObjectStorage.class}, handler);
+    }
+
+    private ObjectStorage.Held lock(Path name) {
+        return !locks.add(name)
+                ? null
+                : new ObjectStorage.Held() {
+                    private boolean held = true;
+
+                    @Override
+                    public boolean isHeld() {
+                        return held;
+                    }
+
+                    @Override
+                    public void close() {
+                        if (held) {
+                            held = false;
+                            locks.remove(name);
+                        }
+                    }
+                };
     }
 
     /** Files wait a minute for others. Its cartridges have the barcodes NAME0, NAME1 and so on. */

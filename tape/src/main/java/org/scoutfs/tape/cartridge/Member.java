@@ -1,5 +1,6 @@
 package org.scoutfs.tape.cartridge;
 
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,11 @@ public record Member(
 
     public int bytesOf(Part part) {
         return (int) Math.min(partBytes, to - part.number() * partBytes);
+    }
+
+    /** Whether bytes are those of one of its parts. */
+    public boolean matches(Part part, MemorySegment bytes) {
+        return bytes.byteSize() == bytesOf(part) && Sha256.of(bytes).equals(part.sha256());
     }
 
     public boolean isLastPiece() {

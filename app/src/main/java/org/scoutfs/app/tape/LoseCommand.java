@@ -1,0 +1,35 @@
+package org.scoutfs.app.tape;
+
+import java.util.List;
+import org.scoutfs.archive.repack.Losses;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs tape lose}. */
+@Command(
+        name = "lose",
+        description = {
+            "Give up cartridges that are gone or destroyed.%n",
+            "Their copies count as damaged: readers get another copy or an error instead of waiting, and no file is"
+                    + " released by them. 'scoutfs tape repack' makes the copies anew.%n",
+            JobCommand.HOW + "%n"
+        },
+        footer = {"", "Example:", "  scoutfs tape lose --store /srv/warm A00017L9"})
+final class LoseCommand extends JobCommand {
+    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge of the store.")
+    private List<String> barcodes = List.of();
+
+    @Option(names = "--undo", description = "It is back. It stays suspect until it is verified.")
+    private boolean undo;
+
+    @Override
+    String kind() {
+        return undo ? Losses.UNDO : Losses.LOSE;
+    }
+
+    @Override
+    List<String> arguments() {
+        return barcodes(barcodes);
+    }
+}

@@ -1,0 +1,194 @@
+package org.scoutfs.archive.prune;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.DeadCopies;
+import org.scoutfs.archive.cartridges.TapeData;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.error.FsException;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/**
+ * Decides each copy in a tape store, by the indexes, and notes those that nothing needs for repack. All pieces with one
+ * origin are decided together, wherever they are. One thread.
+ */
+final class TapeSweep implements AutoCloseable {
+    private final ArchiveStore store;
+    private final TapeData data;
+    private final DeadCopies notes;
+    private final Sweep sweep;
+    private final Report report;
+    private final Listing indexes;
+
+    /** Lines of {@link Piece}, so in the order of origins. */
+    private final SortedLines pieces;
+
+    /** Lines {@code ARCHIVE OFFSET BYTES FIRST}. */
+    private final SortedLines dead;
+
+    private final Map<String, Long> neededBytes = new HashMap<>();
+
+    /** @param seconds when its index was recorded, by the clock of the store */
+    private record Piece(
+            Place.Part origin, long ino, long version, long seconds, int number, boolean last, Address at, long bytes) {
+        String line() {
+            return StateNeeds.key(origin.object(), origin.offset()) + ino + " " + version + " " + seconds + " " + number
+                    + " " + last + " " + at + " " + bytes;
+        }
+
+        static Piece parse(String line) {
+            String[] words = line.split(" ", -1);
+            return new Piece(
+                    new Place.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0),
+                    Long.parseLong(words[2]),
+                    Long.parseLong(words[3]),
+                    Long.parseLong(words[4]),
+                    Integer.parseInt(words[5]),
+                    Boolean.parseBoolean(words[6]),
+                    Objects.requireNonNull(Address.parse(words[7])),
+                    Long.parseLong(words[8]));
+        }
+    }
+
+    TapeSweep(ArchiveStore store, DeadCopies notes, Sweep sweep, Report report, long memoryBytes) {
+        this.store = store;
+        this.data = store.tape();
+        this.notes = notes;
+        this.sweep = sweep;
+        this.report = report;
+        this.indexes = new Listing(memoryBytes);
+        this.pieces = new SortedLines(memoryBytes);
+        this.dead = new SortedLines(memoryBytes);
+    }
+
+    /**
+     * @param cutOff copies with a later time stay
+     * @param writingSeconds the present time if an agent may be writing; else 0
+     */
+    void run(long cutOff, long writingSeconds, Deletions deletions, boolean dryRun) throws FsException, IOException {
+        data.forget();
+        List<CartridgeRecord> cartridges = data.cartridges().all();
+        indexes.add(store.storage(), TapeData.ARCHIVES);
+        indexes.forEach(this::read);
+        decideAll(cutOff, writingSeconds);
+        sweep.reportWaiting();
+        if (!dryRun) {
+            deletions.check();
+        }
+        SortedLines.Cursor cursor = dead.cursor();
+        indexes.forEach(index -> note(index.name().substring(TapeData.ARCHIVES.length()), cursor, dryRun));
+        for (CartridgeRecord cartridge : dryRun ? List.<CartridgeRecord>of() : cartridges) {
+            if (!cartridge.isEmpty()) {
+                notes.putSum(cartridge, neededBytes.getOrDefault(cartridge.barcode(), 0L));
+            }
+        }
+    }
+
+    private void read(ObjectStorage.Info index) throws IOException {
+        Address address = Address.parse(index.name().substring(TapeData.ARCHIVES.length()) + "@0");
+        CartridgeRecord cartridge = address == null ? null : data.cartridgeOf(address);
+        if (address == null || cartridge == null) {
+            return;
+        }
+        Archive archive = data.archive(address);
+        if (archive == null) {
+            store.checkPresent();
+            report.problem(report.where(index.name()) + " is damaged, and its copies stay: 'scoutfs tape verify "
+                    + address.barcode() + "' reads it from the cartridge");
+            neededBytes.merge(address.barcode(), cartridge.bytes(), Math::max);
+            return;
+        }
+        for (Member member : archive.members()) {
+            if (!member.isVoid() && member.file().kind() == SourceFile.Kind.USER) {
+                Address at = Address.of(cartridge.label(), archive.place(), member.offset());
+                Address origin = Objects.requireNonNullElse(member.origin(), at);
+                pieces.add(new Piece(
+                                new Place.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), 0),
+                                member.file().inode(),
+                                member.file().dataVersion(),
+                                index.modifiedSeconds(),
+                                member.piece(),
+                                member.isLastPiece(),
+                                at,
+                                member.storedBytes())
+                        .line());
+            }
+        }
+    }
+
+    private void decideAll(long cutOff, long writingSeconds) throws FsException, IOException {
+        SortedLines.Cursor cursor = pieces.cursor();
+        List<Piece> copy = new ArrayList<>();
+        for (String line = cursor.next(); line != null; line = cursor.next()) {
+            Piece piece = Piece.parse(line);
+            if (!copy.isEmpty() && !copy.getFirst().origin.equals(piece.origin)) {
+                decide(copy, cutOff, writingSeconds);
+                copy.clear();
+            }
+            copy.add(piece);
+        }
+        if (!copy.isEmpty()) {
+            decide(copy, cutOff, writingSeconds);
+        }
+    }
+
+    private void decide(List<Piece> copy, long cutOff, long writingSeconds) throws FsException, IOException {
+        Piece first = copy.getFirst();
+        long written = copy.stream().mapToLong(Piece::seconds).max().orElseThrow();
+        // The writer may go on with an unfinished copy after days without a cartridge, and then record it.
+        long recordable = copy.stream().anyMatch(Piece::last) ? written : Math.max(written, writingSeconds);
+        ObjectStorage.Info index = new ObjectStorage.Info(first.origin.object(), 0, recordable);
+        Place place = new Place(new ObjectName(first.ino, first.version, ""), first.origin);
+        boolean needed =
+                written > cutOff || sweep.needs(first.origin, new Copy(first.ino, first.version, index, place));
+        report.kept(needed ? 1 : 0);
+        for (Piece piece : copy) {
+            if (needed) {
+                neededBytes.merge(piece.at.barcode(), piece.bytes, Long::sum);
+            } else {
+                dead.add(piece.at.archive() + " " + piece.at.offset() + " " + piece.bytes + " " + (piece.number == 0));
+            }
+        }
+    }
+
+    private void note(String archive, SortedLines.Cursor cursor, boolean dryRun) throws IOException {
+        Set<Long> before = notes.of(archive);
+        Set<Long> now = new HashSet<>();
+        long copies = 0;
+        long bytes = 0;
+        while (cursor.seek(archive + " ")) {
+            String[] words = Objects.requireNonNull(cursor.next()).split(" ", -1);
+            long offset = Long.parseLong(words[1]);
+            if (now.add(offset) && !before.contains(offset)) {
+                bytes += Long.parseLong(words[2]);
+                copies += Boolean.parseBoolean(words[3]) ? 1 : 0;
+            }
+        }
+        if (!dryRun && !now.equals(before)) {
+            notes.put(archive, now);
+        }
+        report.noted(archive, copies, bytes);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (indexes;
+                pieces) {
+            dead.close();
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.OnTapeException;
+import org.scoutfs.error.FsException;
+
+/** The files that a repair has asked for from tape. It does not wait for what needs an administrator. One thread. */
+final class TapeWaits {
+    /** Without any file coming: a cartridge is on a shelf, or the drives fail. */
+    private static final long TIMEOUT_HOURS = 2;
+
+    private final Staging staging;
+    private final Set<Long> requested = new HashSet<>();
+    private long progressNanos;
+
+    TapeWaits(Staging staging) {
+        this.staging = staging;
+    }
+
+    /** @throws DamagedObjectException if it is no use to wait for the file */
+    void request(long ino, OnTapeException where) throws FsException, IOException {
+        staging.requestFromTape(ino);
+        if (requested.add(ino)) {
+            progressNanos = staging.clock().nanoTime();
+        }
+        String requestStays =
+                "it was requested from the cartridge " + where.address().barcode() + ", but ";
+        for (ArchiveStore store : staging.sources().stores()) {
+            if (store.id() == where.store() && !store.isLocked()) {
+                throw new DamagedObjectException(
+                        requestStays + "no agent runs on the host with the drives; start it, and repeat this");
+            }
+        }
+        if (staging.clock().nanoTime() - progressNanos >= TimeUnit.HOURS.toNanos(TIMEOUT_HOURS)) {
+            throw new DamagedObjectException(requestStays + "nothing has come for " + TIMEOUT_HOURS
+                    + " hours; see 'scoutfs status', and repeat this");
+        }
+    }
+
+    void arrived(long ino) {
+        if (requested.remove(ino)) {
+            progressNanos = staging.clock().nanoTime();
+        }
+    }
+}

@@ -1,19 +1,29 @@
 package org.scoutfs.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.testing.Needs;
 
 /** The demonstration from start to end with a small tree. */
 class DemoIT {
+    private static final String[] ARCHIVED_RELEASED_RECALLED = {
+        "archive  the agent has copied",
+        "release  0 blocks on disk, 2048 offline",
+        "every byte: 2048 blocks on disk, 0 offline"
+    };
+
     @TempDir
     private Path dir;
 
@@ -34,7 +44,44 @@ class DemoIT {
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).contains("5 entries, 2.86 MiB", "--embedded was given", "is as copied", "MetaData");
+        assertThat(result.out()).containsSubsequence(ARCHIVED_RELEASED_RECALLED);
         assertThat(dir.resolve("volume")).doesNotExist();
+    }
+
+    @Test
+    @Tag("slow")
+    void leavesFilesAloneThatHaveItsNames() throws IOException, InterruptedException {
+        Files.createDirectory(dir.resolve("source/report"));
+        Path own = Files.createDirectories(dir.resolve("volume/store")).resolve("own");
+        Files.writeString(own, "own");
+
+        Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--source", "source", "--embedded", "--cleanup");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("'report-2'", "volume/store-2", "is as copied");
+        try (Stream<Path> left = Files.walk(dir.resolve("volume"))) {
+            assertThat(left).containsExactly(dir.resolve("volume"), own.getParent(), own);
+        }
+    }
+
+    /** SIGTERM and SIGINT run the same hook, and a test's children may have been told to ignore SIGINT. */
+    @Test
+    @Tag("slow")
+    void signalLeavesNothingBehind() throws IOException, InterruptedException {
+        Needs.fuse();
+        Path out = dir.resolve("out");
+        Path err = dir.resolve("err");
+        // the default source is large: the demonstration is far from its end
+        Process demo = Scoutfs.start(dir, out, err, "demo", "volume");
+        try {
+            await().atMost(60, TimeUnit.SECONDS).until(() -> Scoutfs.read(out).contains("archive  "));
+        } finally {
+            demo.destroy();
+        }
+
+        assertThat(demo.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(Scoutfs.read(err)).contains("interrupted: unmounting and removing");
+        assertThat(dir.resolve("volume")).as(Scoutfs.read(err)).doesNotExist();
     }
 
     @Test
@@ -46,6 +93,14 @@ class DemoIT {
             assertThat(result.exitCode()).as(result.err()).isZero();
             assertThat(result.out()).contains("through FUSE", "is as copied", "scoutfs umount");
             assertThat(dir.resolve("volume/mnt/a/b/text")).hasContent("text");
+
+            assertThat(result.out())
+                    .containsSubsequence(ARCHIVED_RELEASED_RECALLED)
+                    .contains("No agent runs");
+            Scoutfs.Result release = Scoutfs.run(
+                    dir, "archive", "release", "-p", "volume/mnt", "--store", "volume/store", "volume/mnt/report");
+            assertThat(release.exitCode()).as(release.err()).isZero();
+
             Scoutfs.Result again = Scoutfs.run(dir, "demo", "volume", "--source", "source");
             assertThat(again.exitCode()).isEqualTo(1);
             assertThat(again.err()).contains("has a volume already");

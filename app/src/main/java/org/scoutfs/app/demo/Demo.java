@@ -47,6 +47,11 @@ abstract class Demo implements AutoCloseable {
     /** Unmounts everything. Called once. */
     abstract void unmountAll() throws IOException, FsException;
 
+    /** Removes what was made, once nothing is mounted. */
+    void remove() throws IOException {
+        files.remove();
+    }
+
     /** What is mounted is the user's from here on. */
     final synchronized void keepMounted() {
         over = true;

@@ -26,14 +26,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Make a volume, mount it, copy a real tree into it, and compare the copy after a second mount.",
+            "Make a volume, and show how a file is archived, released and recalled.",
+            "Then copy a real tree into the volume, and compare the copy after a second mount.",
             "The command makes the volume from two sparse files, and leaves it mounted for you to play with.",
             "With --mounts it mounts one volume several times, creates files on one mount and reads them on the others,"
                     + " kills the leader, and shows how long each mount was without service."
         },
         footer = {
             "",
-            "Without root and without FUSE the engine does the same in this process.",
+            "Without root or without FUSE the engine does the same in this process.",
             "",
             "Examples:",
             "  scoutfs demo",
@@ -50,8 +51,9 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
-            description = "Make the volume's files and the mount point in this directory. The default is a new"
-                    + " temporary directory.")
+            description =
+                    "Make the volume's files, the archive store and the mount point in this directory. The default is"
+                            + " a new temporary directory.")
     private @Nullable Path directory;
 
     @Option(
@@ -95,7 +97,7 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
                     return 0;
                 }
             }
-            demo.files.remove();
+            demo.remove();
         }
         out.println("Unmounted and removed.");
         return 0;
@@ -121,6 +123,10 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             throw new FsException(
                     Errno.EINVAL,
                     "DIR " + NameText.of(absolute(directory)) + " lies within the source " + NameText.of(from));
+        }
+        if (noFuse.isEmpty() && !FuseAccess.isRoot()) {
+            // such a mount could neither be written to, since root owns a new volume, nor have an agent
+            noFuse = "not root";
         }
         return new TreeDemo(out, host, files(), from, noFuse);
     }
@@ -166,7 +172,7 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
                 err.println("the demonstration does not stop; unmounting all the same");
             }
             demo.close();
-            demo.files.remove();
+            demo.remove();
         } catch (IOException | FsException e) {
             err.println("scoutfs demo: " + place + " is left behind: " + Reason.of(e));
         } catch (InterruptedException e) {

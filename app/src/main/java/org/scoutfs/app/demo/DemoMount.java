@@ -1,7 +1,9 @@
 package org.scoutfs.app.demo;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeoutException;
@@ -10,6 +12,8 @@ import org.scoutfs.app.bulk.BatchRunner;
 import org.scoutfs.app.bulk.VolumeDirectory;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.cli.system.ProcessEnd;
@@ -56,6 +60,24 @@ final class DemoMount implements Stage {
     @Override
     public BatchRunner root() throws FsException {
         return new VolumeDirectory(NameText.of(directory()));
+    }
+
+    @Override
+    public Volume volume() throws FsException {
+        return new MountedVolume(NameText.of(directory()));
+    }
+
+    @Override
+    public void write(String file, byte[] contents) throws IOException {
+        Files.write(directory().resolve(file), contents);
+    }
+
+    @Override
+    public byte[] read(String file) throws IOException {
+        // Files.readAllBytes ignores interrupts
+        try (FileChannel channel = FileChannel.open(directory().resolve(file))) {
+            return Channels.newInputStream(channel).readAllBytes();
+        }
     }
 
     @Override

@@ -1,14 +1,23 @@
 package org.scoutfs.app.demo;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.BatchRunner;
+import org.scoutfs.archive.volume.EmbeddedVolume;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.mounts.VolumeUsage;
+import org.scoutfs.device.Access;
+import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.Sharing;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
 import org.scoutfs.vfs.LocalVfs;
+import org.scoutfs.vfs.PathFiles;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
@@ -36,6 +45,26 @@ final class EmbeddedMount implements Stage {
     public BatchRunner root() {
         LocalVfs vfs = vfs();
         return (order, in, out) -> order.run(vfs, SimpleCredentials.root(), Vfs.ROOT_INO, in, out);
+    }
+
+    @Override
+    public synchronized Volume volume() {
+        return new EmbeddedVolume(
+                host,
+                Objects.requireNonNull(mount),
+                () -> FileDevice.open(files.meta(), Access.READ_ONLY, Sharing.SHARED));
+    }
+
+    @Override
+    public void write(String name, byte[] contents) throws IOException, FsException {
+        new PathFiles(vfs(), SimpleCredentials.root()).copyIn(new ByteArrayInputStream(contents), "/" + name);
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException, FsException {
+        ByteArrayOutputStream contents = new ByteArrayOutputStream();
+        new PathFiles(vfs(), SimpleCredentials.root()).copyOut("/" + name, contents);
+        return contents.toByteArray();
     }
 
     @Override

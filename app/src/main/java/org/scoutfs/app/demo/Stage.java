@@ -2,6 +2,7 @@ package org.scoutfs.app.demo;
 
 import java.io.IOException;
 import org.scoutfs.app.bulk.BatchRunner;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.error.FsException;
 
@@ -12,6 +13,15 @@ interface Stage extends AutoCloseable {
 
     /** Runs batches on the root of the mounted volume. */
     BatchRunner root() throws FsException;
+
+    /** The mounted volume as the archive agent sees it. The caller closes it. */
+    Volume volume() throws FsException;
+
+    /** Makes a file in the root. */
+    void write(String name, byte[] contents) throws IOException, FsException;
+
+    /** Reads a file in the root. Any thread; an interrupt ends a wait for offline contents. */
+    byte[] read(String name) throws IOException, FsException;
 
     /** Returns when everything so far is durable. */
     void sync() throws IOException, FsException;

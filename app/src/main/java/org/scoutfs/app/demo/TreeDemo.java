@@ -21,13 +21,17 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
-/** {@code scoutfs demo}: copies a tree into a new volume, mounts that a second time, and compares the copy. */
+/**
+ * {@code scoutfs demo}: shows the archive on a new volume, copies a tree into it, and compares that after a second
+ * mount.
+ */
 final class TreeDemo extends Demo implements Report {
     private static final int FAILURES_SHOWN = 10;
 
     private final Path source;
     private final String noFuse;
     private final Stage stage;
+    private final ArchiveTour archive;
     private final List<String> failures = new ArrayList<>();
     private long entries;
     private long bytes;
@@ -42,6 +46,7 @@ final class TreeDemo extends Demo implements Report {
         this.stage = noFuse.isEmpty()
                 ? new DemoMount(files, DemoFiles.MOUNT, files.mountOptions(0))
                 : new EmbeddedMount(files, host);
+        this.archive = new ArchiveTour(this, host, stage, source);
     }
 
     @Override
@@ -53,10 +58,11 @@ final class TreeDemo extends Demo implements Report {
     }
 
     @Override
-    void play() throws IOException, FsException {
+    void play() throws IOException, FsException, InterruptedException {
         String embedded = "in this process, without a kernel in between (" + noFuse + ")";
         say("mount    %s", noFuse.isEmpty() ? "through FUSE, served by a daemon" : embedded);
         mount();
+        archive.play();
         walk("copy", BulkOrder.WRITE, "not everything could be copied from ");
         long start = clock.nanoTime();
         stage.unmount();
@@ -148,6 +154,7 @@ final class TreeDemo extends Demo implements Report {
             say("  ls %s", mountPoint);
             say("  %s df -h -p %s", scoutfs, mountPoint);
             say("  %s stat %s", scoutfs, mountPoint);
+            archive.suggest();
             say("When you have seen enough:");
             say("  %s umount %s && rm -r %s", scoutfs, mountPoint, NameText.of(files.directory()));
         } else {
@@ -155,9 +162,16 @@ final class TreeDemo extends Demo implements Report {
             say("The volume is unmounted. Try:");
             say("  %s print %s | head -20", scoutfs, NameText.of(files.meta()));
             say("  %s    (as root, with FUSE)", files.mountCommand());
+            archive.suggest();
             say("When you have seen enough:");
             say("  rm -r %s", NameText.of(files.directory()));
         }
+    }
+
+    @Override
+    void remove() throws IOException {
+        archive.removeStore();
+        super.remove();
     }
 
     @Override

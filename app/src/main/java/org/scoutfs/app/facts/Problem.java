@@ -207,9 +207,13 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                             : down);
         } else {
             List<Problem> tape = TapeProblems.of(where, store.progress());
+            boolean onTape = store.progress().tape() != null;
             store.progress().troubles().forEach((trouble, reason) -> {
-                if (trouble != ArchiveTrouble.TAPE || !TapeProblems.namesWanted(tape)) {
-                    found.add(of(trouble, where, reason));
+                Problem problem = of(trouble, where, reason);
+                if (onTape && trouble == ArchiveTrouble.STORE) {
+                    found.add(new Problem(problem.alert, problem.urgent, where, problem.what, TapeProblems.RETRIED));
+                } else if (trouble != ArchiveTrouble.TAPE || !TapeProblems.namesWanted(tape)) {
+                    found.add(problem);
                 }
             });
             found.addAll(store.isStopped() ? List.of(Alert.ARCHIVE_STOPPED.problem(where, "")) : tape);

@@ -8,6 +8,9 @@ import org.scoutfs.archive.status.TapeProgress;
 
 /** What is wrong with the drives and cartridges of a tape store. */
 public final class TapeProblems {
+    /** In place of the advice for a store that is full: a tape store is not enlarged. */
+    static final String RETRIED = "see to the reason; the agent tries again by itself";
+
     private static final int MAX_NAMED = 10;
 
     private TapeProblems() {}

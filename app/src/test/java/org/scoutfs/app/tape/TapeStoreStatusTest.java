@@ -121,8 +121,9 @@ public class TapeStoreStatusTest {
                         "a drive needs cleaning: D1",
                         "a device reports TapeAlert: drive D2, flag 30, hardware failure");
 
-        store.statuses().save("agent", "time 1\narchives true\nonce true\n");
-        assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsTapeUnserved");
+        store.statuses().save("agent", "time 1\narchives true\nonce true\nstore_problem no room\n");
+        assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsArchiveStoreFails", "ScoutfsTapeUnserved");
+        assertThat(problems().getFirst().advice()).doesNotContain("enlarge");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.jobs.JobRunner;
@@ -24,6 +25,7 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
+import org.scoutfs.tape.library.Library;
 
 /**
  * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store,
@@ -120,27 +122,37 @@ final class TapeWork {
         return "";
     }
 
-    /** An idle agent is to know of failed devices, too. Once they were asked for, the library polls them itself. */
-    private void openDevices(ArchiveStore store) {
+    /**
+     * An idle agent is to know of failed devices, too. Once they were asked for, the library polls them itself.
+     *
+     * @param opened what this has returned before
+     */
+    private @Nullable Library openDevices(ArchiveStore store, @Nullable Library opened) {
+        Library library = opened;
+        try {
+            library = libraries.of(store);
+            if (!library.equals(opened)) {
+                reloadDrained(store);
+                int _ = library.drives();
+            }
+        } catch (IOException e) {
+            // the library reports it
+        }
+        return library;
+    }
+
+    private void reloadDrained(ArchiveStore store) {
         try {
             libraries.reload(store);
         } catch (IOException e) {
             log.problem(Reason.of(e));
         }
-        try {
-            int _ = libraries.of(store).drives();
-        } catch (IOException e) {
-            // the library reports it
-        }
     }
 
     private void write(Writer writer) throws InterruptedException {
-        long term = 0;
+        Library opened = null;
         while (!threads.isEnding()) {
-            if (!once && writer.work.isHeld() && term != writer.work.term()) {
-                term = writer.work.term();
-                openDevices(writer.work.store());
-            }
+            opened = !once && writer.work.isHeld() ? openDevices(writer.work.store(), opened) : null;
             writer.copies.turn(() -> threads.isEnding() || !writer.work.isHeld());
             threads.pause(pollMs);
         }

@@ -120,7 +120,7 @@ class TapeProgressTest {
     @Test
     void anIdleAgentWritesNoMoreOftenAndNoticesALibraryThatIsGone() throws Exception {
         site.run(() -> {
-            site.addStore("A", 1, 1 << 30, TapeFixture.SMALL);
+            site.addStore("A", 2, 1 << 30, TapeFixture.SMALL);
             site.start(0);
             site.pause(150);
             Set<String> statuses = new HashSet<>();

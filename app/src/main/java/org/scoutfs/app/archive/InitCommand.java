@@ -43,8 +43,8 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
 
     @Option(
             names = "--packed",
-            description = "Put small files together into objects of 64 MiB, for tapes and for millions of small files."
-                    + " Buckets are always packed.")
+            description = "Put small files together into objects of 64 MiB, for tape gateways and for millions of small"
+                    + " files. Buckets are always packed.")
     private boolean packed;
 
     @Option(

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.DeadCopies;
 import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.jobs.JobFiles;
 import org.scoutfs.archive.jobs.JobReport;
@@ -145,12 +146,20 @@ final class StoreRows {
     }
 
     private record Entry(
-            String barcode, String state, String where, long bytes, long errors, long verified, String problem) {}
+            String barcode,
+            String state,
+            String where,
+            long bytes,
+            long needed,
+            long errors,
+            long verified,
+            String problem) {}
 
     private void cartridges() throws IOException {
         Map<String, String> places = places();
         String elsewhere = library == null || !library.problem().isEmpty() ? "unknown" : "absent";
         List<Entry> entries = new ArrayList<>();
+        DeadCopies dead = store.deadCopies();
         for (CartridgeRecord record : store.tape().cartridges().all()) {
             boolean empty = record.isEmpty() && record.state() == CartridgeRecord.State.OPEN;
             entries.add(new Entry(
@@ -158,22 +167,24 @@ final class StoreRows {
                     empty ? "empty" : record.state().name().toLowerCase(Locale.ROOT),
                     places.getOrDefault(record.barcode(), elsewhere),
                     record.bytes(),
+                    dead.neededBytes(record),
                     record.errors(),
                     record.verifiedSeconds(),
                     record.problem()));
         }
         for (String barcode : store.tape().cartridges().damaged()) {
             entries.add(new Entry(
-                    barcode, "suspect", places.getOrDefault(barcode, elsewhere), 0, 0, 0, "its record is damaged"));
+                    barcode, "suspect", places.getOrDefault(barcode, elsewhere), 0, 0, 0, 0, "its record is damaged"));
         }
         Iterator<String> lines = table(
-                List.of("cartridge", "state", "where", "written", "errors", "verified", "problem"),
+                List.of("cartridge", "state", "where", "written", "needed", "errors", "verified", "problem"),
                 entries.stream()
                         .map(entry -> List.of(
                                 entry.barcode,
                                 entry.state,
                                 entry.where.replace('_', ' '),
                                 Amounts.bytes(entry.bytes),
+                                Amounts.bytes(entry.needed),
                                 Long.toString(entry.errors),
                                 entry.verified == 0 ? "never" : since(entry.verified) + " ago",
                                 entry.problem)));
@@ -185,6 +196,7 @@ final class StoreRows {
                     .text("state", entry.state)
                     .text("where", entry.where)
                     .unsigned("bytes", entry.bytes)
+                    .unsigned("needed_bytes", entry.needed)
                     .unsigned("errors", entry.errors)
                     .unsigned("verified", entry.verified)
                     .text("problem", entry.problem));

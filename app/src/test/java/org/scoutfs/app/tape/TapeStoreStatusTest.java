@@ -133,7 +133,7 @@ public class TapeStoreStatusTest {
         assertThat(text)
                 .contains("uses changer-1 on far", "to write: 3 files", "to recall: 2 files", "put A2 into the library")
                 .containsPattern("D2 +/dev/sg2 +failed +4 +no answer; hardware failure\n")
-                .containsPattern("A1 +suspect +drive +0 B +1 +never +.*bad")
+                .containsPattern("A1 +suspect +drive +0 B +0 B +1 +never +.*bad")
                 .containsPattern("A2 +empty +wanted")
                 .contains("also has 1 cartridge")
                 .doesNotContain("\033");
@@ -143,6 +143,29 @@ public class TapeStoreStatusTest {
         assertThat(InProcess.run("tape", "status", "--store", place.toString()).out())
                 .containsPattern("A2 +empty +unknown")
                 .doesNotContain("to write");
+    }
+
+    @Test
+    void theStatusShowsWhatIsStillNeeded() throws Exception {
+        Label label = store.tape().cartridges().get("A2").label();
+        store.deadCopies()
+                .putSum(new CartridgeRecord(label, label.place(), 9000, CartridgeRecord.State.OPEN, 0, 0, ""), 500);
+        store.tape()
+                .cartridges()
+                .put(new CartridgeRecord(label, label.place(), 9070, CartridgeRecord.State.FULL, 0, 0, ""));
+
+        assertThat(InProcess.run("tape", "status", "--json", "-s", place.toString())
+                        .out())
+                .contains("\"bytes\":9070,\"needed_bytes\":570");
+    }
+
+    @Test
+    void verifyAndRepackRefuseMistakesAtOnce() {
+        for (String call :
+                List.of("verify", "verify --all A1", "verify -a --older-than 1d", "repack --to a/* A1", "lose a/b")) {
+            String[] words = ("tape " + call + " -s " + place).split(" ", -1);
+            assertThat(InProcess.run(words).exitCode()).as(call).isEqualTo(64);
+        }
     }
 
     @Test

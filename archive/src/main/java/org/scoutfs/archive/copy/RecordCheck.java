@@ -35,7 +35,10 @@ final class RecordCheck {
         for (long ino : inos) {
             try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
                 ArchiveRecord record = ArchiveRecord.of(ino, file, store);
-                if (record != null && !presentPacks.contains(record.place().object())) {
+                // on tape, the later pieces of a file may be gone while its first archive is there
+                if (record != null
+                        && (store.isTape()
+                                || !presentPacks.contains(record.place().object()))) {
                     check(file, record, presentPacks);
                 }
             } catch (FsException e) {

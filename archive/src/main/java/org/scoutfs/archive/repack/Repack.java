@@ -99,7 +99,7 @@ public final class Repack {
         if (before.state() == State.UNSEEN) {
             throw new IOException("what it has is not known: run 'scoutfs tape rebuild' first");
         }
-        if (before.state() == State.OPEN && data.lastArchive(before) == 0 && !retire) {
+        if (!retire && isFree(before)) {
             return finish(barcode, "is free");
         }
         Label label = before.label();
@@ -126,6 +126,17 @@ public final class Repack {
             return false;
         }
         return finish(barcode, copied + giveUp(label, members, readBack));
+    }
+
+    /** The warm place may have gone back in time, so the cartridge is asked too. */
+    private boolean isFree(CartridgeRecord record) throws IOException {
+        if (record.state() != State.OPEN || data.lastArchive(record) > 0) {
+            return false;
+        }
+        try (CartridgeTurns turns = Cartridges.turns(job, record.label())) {
+            new CartridgeScan(job, turns, record.last(), job::print).run();
+        }
+        return Cartridges.record(job, record.label()).equals(record);
     }
 
     /** Before anything is changed. */

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
@@ -26,6 +27,7 @@ import org.scoutfs.tape.sim.SimulatedDrive;
 import org.scoutfs.tape.sim.Timing;
 
 /** {@code scoutfs tape verify}, and {@code archive verify} on and beside tape. */
+@Tag("slow")
 class CartridgeCheckTest {
     @TempDir
     private Path directory;

@@ -7,6 +7,7 @@ import static org.scoutfs.archive.tape.TapeFixture.MIB;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
@@ -80,15 +81,12 @@ class TapePruneTest {
     }
 
     @Test
+    @Tag("slow")
     void notesOfAnotherHistoryDoNotCount() throws Exception {
         run(() -> {
             site.archive();
             assertThat(jobs.prune(false).objects()).as("%s", site.lines).isOne();
-            try (VolumeFile root = site.volume.open(Vfs.ROOT_INO, Volume.Access.READ)) {
-                root.setRecord(
-                        "scoutfs.hide.archive_history." + jobs.store().tape().store(), "snapshot");
-            }
-            site.archive();
+            beginHistory();
 
             assertThat(jobs.job("repack", "A0")).endsWith("ok");
             assertThat(has(removed)).isTrue();
@@ -96,6 +94,30 @@ class TapePruneTest {
     }
 
     @Test
+    @Tag("slow")
+    void aFileIsArchivedAgainInANewHistoryIfALaterPieceIsGone() throws Exception {
+        run(() -> {
+            site.create("a", 100);
+            long large = site.create("b", 4 * MIB + 7);
+            site.archive();
+            Address before = site.origin(large, 0);
+            jobs.store().storage().delete(List.of("tape/pieces/" + before.archive()));
+            beginHistory();
+
+            assertThat(site.origin(large, 0)).isNotEqualTo(before);
+        });
+    }
+
+    /** As after a return to a snapshot. */
+    private void beginHistory() throws Exception {
+        try (VolumeFile root = site.volume.open(Vfs.ROOT_INO, Volume.Access.READ)) {
+            root.setRecord("scoutfs.hide.archive_history." + jobs.store().tape().store(), "snapshot");
+        }
+        site.archive();
+    }
+
+    @Test
+    @Tag("slow")
     void aCopyStaysUntilItsFileHasARecordOfAnother() throws Exception {
         run(() -> {
             Address first = site.origin(kept, 0);

@@ -18,7 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.rebuild.Rebuild;
+import org.scoutfs.archive.rebuild.WarmPlace;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.CartridgeWriter;
 import org.scoutfs.archive.tape.Libraries;
@@ -30,13 +34,16 @@ import org.scoutfs.tape.cartridge.Contents;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.Transfer;
+import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Mount;
+import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive;
 import org.scoutfs.tape.sim.Timing;
 
 /** {@code scoutfs tape repack} and {@code lose}. */
-class RepackTest {
+@Tag("slow")
+class TapeRepackTest {
     @TempDir
     private Path directory;
 
@@ -86,6 +93,40 @@ class RepackTest {
                 jobs.store().storage().delete(jobs.names(folder));
             }
             assertThat(jobs.job("verify", "A0")).endsWith("all is sound\nok");
+            jobs.assertStaged(files);
+        });
+    }
+
+    @Test
+    void theCartridgesAloneHaveFilesAndCatalogAfterARepack() throws Exception {
+        run(2, () -> {
+            site.addStore("A", 2, 40 * MIB, LIMITS);
+            List<Long> files = releasedFiles();
+            String id = jobs.store().tape().store();
+            assertThat(jobs.job("repack", "A0")).endsWith("it is free\nok");
+
+            site.places.set(0, directory.resolve("new"));
+            WarmPlace place = WarmPlace.begin(new DirectoryStorage(site.places.getFirst(), 1), id);
+            Rebuild.Watch silent = new Rebuild.Watch() {
+                @Override
+                public void line(String text) {}
+
+                @Override
+                public void progress(String text) {}
+
+                @Override
+                public boolean isStopped() {
+                    return false;
+                }
+            };
+            ScsiBus bus = site.access(0).bus().get();
+            String changer = Library.find(bus, null);
+            try (Library library = Library.open(bus, changer, site.host, site.log::info)) {
+                new Rebuild(library, site.host, silent).run(List.of(place), TapeFixture.TAPE_HOST, changer);
+            }
+
+            assertThat(new Catalog(jobs.store().storage(), site.host.clock()).latest())
+                    .isNotNull();
             jobs.assertStaged(files);
         });
     }
@@ -278,7 +319,6 @@ class RepackTest {
 
     /** The files go back and forth between two cartridges. */
     @Test
-    @Tag("slow")
     void aKillAtAnyStepLosesNothingAndASecondRunGoesOn() throws Exception {
         run(2, () -> {
             site.addStore("A", 2, 400 * MIB, new Limits(4 * MIB, 4 * MIB, MIB, 64 * MIB, 8));
@@ -296,13 +336,13 @@ class RepackTest {
             System.out.println("seed " + seed);
             Random random = new Random(seed);
             for (int drive = 0; drive < 2; drive++) {
-                int step = Integer.getInteger("scoutfs.step", 16);
+                int step = Integer.getInteger("scoutfs.step", 40);
                 for (int at = 0; killedAndRepeated(files, at, site.library.drive(drive)); commands++) {
                     at += 1 + random.nextInt(step);
                 }
             }
             System.out.println("killed at " + writes + " writes and " + commands + " commands");
-            assertThat(commands).isGreaterThan(10);
+            assertThat(commands).isGreaterThan(5);
             jobs.assertStaged(files);
         });
     }

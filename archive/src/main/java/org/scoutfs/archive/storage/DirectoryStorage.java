@@ -183,7 +183,7 @@ public final class DirectoryStorage implements ObjectStorage {
 
     @Override
     public boolean isLocked(String name) throws IOException {
-        return LockQuestion.isLocked(path(name));
+        return LockFile.isLocked(path(name));
     }
 
     @Override

@@ -10,7 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,34 @@ import org.jspecify.annotations.Nullable;
  * whatever its mode is now. So a file that has only read locks is replaced. A read lock of this process proves that no
  * other has the write lock, and keeps it so. The lock on the new file, {@code NAME.new}, decides between processes that
  * try this at once.
+ *
+ * <p>A process loses its lock when it closes any descriptor of the file. So the holder never opens it a second time.
  */
 final class LockFile implements ObjectStorage.Held {
+    private static final Map<Path, Holder> HOLDERS = new ConcurrentHashMap<>();
+
+    /**
+     * Who has a file locked in this process. Its monitor is held while the file is open for a question or an attempt.
+     */
+    private static final class Holder {
+        @Nullable
+        LockFile lock;
+
+        @Nullable
+        Object identity;
+
+        static Holder of(Path file) {
+            return HOLDERS.computeIfAbsent(file.toAbsolutePath().normalize(), _ -> new Holder());
+        }
+
+        boolean has(Path file) throws IOException {
+            return lock != null
+                    && lock.isHeld()
+                    && Files.exists(file)
+                    && identity(file).equals(identity);
+        }
+    }
+
     /** The first one is of the file that had the name first. */
     private final List<FileChannel> channels = new ArrayList<>();
 
@@ -31,6 +59,26 @@ final class LockFile implements ObjectStorage.Held {
 
     /** Null if another process, or this one, has it. */
     static @Nullable LockFile tryLock(Path file) throws IOException {
+        Holder holder = Holder.of(file);
+        synchronized (holder) {
+            if (holder.has(file)) {
+                return null;
+            }
+            holder.lock = attempt(file);
+            holder.identity = holder.lock == null ? null : identity(file);
+            return holder.lock;
+        }
+    }
+
+    /** Whether any process has it. */
+    static boolean isLocked(Path file) throws IOException {
+        Holder holder = Holder.of(file);
+        synchronized (holder) {
+            return holder.has(file) || LockQuestion.isLocked(file);
+        }
+    }
+
+    private static @Nullable LockFile attempt(Path file) throws IOException {
         LockFile lock = new LockFile();
         try {
             lock.held = lock.take(file);

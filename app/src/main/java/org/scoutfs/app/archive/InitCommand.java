@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  scoutfs archive init -p /mnt/volume --store /mnt/tape"})
 public final class InitCommand extends CommandWithHelp implements Callable<Integer> {
-    private static final String ONLY_DEVICE = "auto";
+    static final String ONLY_DEVICE = "auto";
 
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,15 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.restore.RebuiltStores;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.restore.VolumeFromStore.Result;
 import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.OwnFetcher;
+import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
@@ -72,6 +76,7 @@ import picocli.CommandLine.Spec;
             "  scoutfs archive restore --store /mnt/tape /dev/vg/meta /dev/vg/data",
             "  scoutfs archive restore --store /mnt/tape --at '2026-03-01 18:30' /dev/vg/meta /dev/vg/data",
             "  scoutfs archive restore --store /mnt/tape --at 2d --path /projects/report --into /mnt/volume/projects",
+            "  scoutfs archive restore --store /srv/new --from-tape /dev/vg/meta /dev/vg/data",
             "  scoutfs archive restore --store /mnt/tape --drill meta.img data.img -Q 0,127.0.0.1,42000"
         })
 final class RestoreCommand extends CommandWithHelp implements Callable<Integer> {
@@ -107,6 +112,18 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             description = "Give the new volume this quorum slot, as for mkfs. Default: the slots of the lost volume.")
     private List<String> slots = List.of();
 
+    @Option(
+            names = "--from-tape",
+            arity = "0..1",
+            fallbackValue = InitCommand.ONLY_DEVICE,
+            paramLabel = "DEVICE",
+            description = "First make each STORE, an empty place, anew from the cartridges in this changer or drive, as"
+                    + " 'scoutfs tape rebuild' does. Default: the only one of this host.")
+    private @Nullable String fromTape;
+
+    @Mixin
+    private RebuildOptions rebuild = new RebuildOptions();
+
     @Option(names = "--stage", description = "Also stage the contents of all files before the command ends.")
     private boolean stage;
 
@@ -133,12 +150,16 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private boolean formatted;
 
     @Override
-    public Integer call() throws FsException, InterruptedException {
+    public Integer call() throws FsException, IOException, InterruptedException {
         if (!slots.isEmpty()) {
             // for what is wrong with them
             List<QuorumSlot> _ = QuorumSlotText.parseAll(spec.commandLine(), slots);
         }
         boolean one = path != null;
+        if (fromTape != null && fromTape.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--from-tape takes a device, or nothing");
+        }
+        takeBackMetaDevice();
         if (one == devices.size() > 0 || one != (into != null) || !one && devices.size() != 2) {
             throw new ParameterException(
                     spec.commandLine(), "name two devices for a whole volume, or --path and --into for a part of it");
@@ -146,13 +167,41 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (json && !one) {
             throw new ParameterException(spec.commandLine(), "--json needs --path");
         }
+        if (fromTape == null ? !rebuild.isEmpty() : json) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    fromTape == null ? "--id needs --from-tape" : "--json and --from-tape exclude each other");
+        }
         LogSetup.onlyProblems();
         try (Host host = Host.system()) {
-            List<ArchiveStore> opened = stores.openAvailable(host, this::remark);
+            if (fromTape != null) {
+                rebuild.rebuild(
+                        spec.commandLine(), stores, fromTape.equals(InitCommand.ONLY_DEVICE) ? null : fromTape, host);
+            }
+            List<ArchiveStore> opened =
+                    RebuiltStores.newestFirst(stores.openAvailable(host, this::remark), host.clock());
             Catalogs catalogs = Catalogs.ofStores(opened, stores.names().size() > 1, host, this::remark);
-            return path != null && into != null
-                    ? restorePath(host, opened, catalogs, path, into)
-                    : restoreVolume(host, opened, catalogs);
+            if (path == null || into == null) {
+                return restoreVolume(host, opened, catalogs);
+            }
+            try (OwnFetcher _ = opened.stream().anyMatch(ArchiveStore::isTape)
+                    ? new OwnFetcher(opened, TapeAccess.ofHost(), host, this::remark)
+                    : null) {
+                return restorePath(host, opened, catalogs, path, into);
+            }
+        }
+    }
+
+    /** In {@code --from-tape META DATA} the parser takes the first for the library. */
+    private void takeBackMetaDevice() {
+        List<String> words = spec.commandLine().getParseResult().originalArgs();
+        if (fromTape != null
+                && path == null
+                && devices.size() == 1
+                && Collections.indexOfSubList(words, List.of("--from-tape", fromTape, NameText.of(devices.getFirst())))
+                        >= 0) {
+            devices = List.of(NameText.path(fromTape), devices.getFirst());
+            fromTape = InitCommand.ONLY_DEVICE;
         }
     }
 

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
             "Stage files from the archive before programs need them.",
             "Without --store, any user can request files that they own or may read from the agent; the FILE - reads"
                     + " paths from standard input. Requests outlive the command.",
-            "With --store, no agent has to run. Cold copies are all ordered at once, and waited for. The exit code is"
-                    + " 1 if the archive lacks a part of a file, or a file does not fit."
+            "With --store, only tape needs an agent. Cold copies are all ordered at once, and waited for. The exit"
+                    + " code is 1 if the archive lacks a part of a file, or a file does not fit."
         },
         footer = {
             "",

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             LoseCommand.class,
             DrainCommand.class,
             AttachCommand.class,
+            RebuildCommand.class,
             SelftestCommand.class
         })
 public final class TapeCommand extends CommandWithHelp implements Runnable {

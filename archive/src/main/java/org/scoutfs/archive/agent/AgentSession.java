@@ -442,6 +442,10 @@ final class AgentSession implements AutoCloseable {
                     "another agent archives into " + work.store().location() + "; stop it, or use --stage-only");
         }
         boolean complete = awaitIndex(work.history());
+        if (work.store().isTape() && options.catalogMs() > 0) {
+            // so that there is a state for each cartridge that fills up in this run
+            catalog.turn(() -> {}, threads::isEnding);
+        }
         long[] left = {work.pass(true)};
         if (options.catalogMs() > 0) {
             complete &= catalog.turn(() -> left[0] = work.pass(true), threads::isEnding);

@@ -3,6 +3,7 @@ package org.scoutfs.archive.agent;
 import java.util.Map;
 import org.scoutfs.archive.jobs.LabelJob;
 import org.scoutfs.archive.jobs.LibraryJobs;
+import org.scoutfs.archive.jobs.RebuildJob;
 import org.scoutfs.archive.jobs.TapeJob;
 import org.scoutfs.archive.repack.CartridgeCheck;
 import org.scoutfs.archive.repack.Losses;
@@ -13,6 +14,7 @@ public final class JobKinds {
     /** By their names in requests. */
     public static final Map<String, TapeJob> ALL = Map.ofEntries(
             Map.entry(LabelJob.KIND, LabelJob::run),
+            Map.entry(RebuildJob.KIND, RebuildJob::run),
             Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
             Map.entry(Repack.KIND, Repack::run),
             Map.entry(Losses.LOSE, Losses::lose),

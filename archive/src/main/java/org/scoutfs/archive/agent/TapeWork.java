@@ -20,6 +20,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.stage.TapeOrder;
 import org.scoutfs.archive.stage.TapeRecalls;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.Fetcher;
 import org.scoutfs.archive.tape.Libraries;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -103,6 +104,7 @@ final class TapeWork {
             threads.start("archive-tape", () -> write(writer));
             if (!once) {
                 threads.start("archive-jobs", () -> runJobs(writer));
+                threads.start("archive-fetch", () -> fetch(writer.work));
             }
         }
         if (hasDrives) {
@@ -177,6 +179,26 @@ final class TapeWork {
         // the session waits for this thread, and so for their last reports
         while (!writer.jobs.isIdle()) {
             staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
+        }
+    }
+
+    private void fetch(StoreWork work) throws InterruptedException {
+        Fetcher fetcher =
+                new Fetcher(work.store(), libraries, staging.clock(), () -> threads.isEnding() || !work.isHeld());
+        String reported = "";
+        while (!threads.isEnding()) {
+            try {
+                if (work.isHeld()) {
+                    fetcher.poll();
+                }
+                reported = "";
+            } catch (IOException e) {
+                if (!threads.isEnding() && !Reason.of(e).equals(reported)) {
+                    reported = Reason.of(e);
+                    log.problem("cannot fetch earlier files from tape, will try again: " + reported);
+                }
+            }
+            threads.pause(reported.isEmpty() ? fetcher.pauseMs() : Math.max(FAILED_MS, fetcher.pauseMs()));
         }
     }
 

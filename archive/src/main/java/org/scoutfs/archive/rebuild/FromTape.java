@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.error.FsException;
@@ -16,6 +17,13 @@ import org.scoutfs.tape.scsi.ScsiBus;
 /** A rebuild by a command, which opens the devices and takes the locks itself. */
 public final class FromTape {
     private FromTape() {}
+
+    /** Whether a place is a tape store whose lock another process has: then that has the drives, too. */
+    public static boolean hasAgent(ObjectStorage storage) throws IOException {
+        return WarmPlace.find(storage) != null
+                && storage.info(NewStore.MARK) != null
+                && storage.isLocked(ArchiveStore.LOCK);
+    }
 
     /**
      * @param ids as for {@link Assignment#of}

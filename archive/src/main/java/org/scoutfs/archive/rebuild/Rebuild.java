@@ -83,6 +83,18 @@ public final class Rebuild {
         this.watch = watch;
     }
 
+    /** The cartridges of these stores are not loaded only to find that they are of another one. */
+    public void passOver(List<ArchiveStore> stores) throws IOException {
+        for (ArchiveStore store : stores) {
+            for (CartridgeRecord record :
+                    store.isTape() ? store.tape().cartridges().all() : List.<CartridgeRecord>of()) {
+                if (record.state().compareTo(State.UNSEEN) < 0) {
+                    storeOf.put(record.barcode(), record.label().store());
+                }
+            }
+        }
+    }
+
     /** The barcodes in the library by the ids of their stores. */
     SortedMap<String, SortedSet<String>> readLabels() throws IOException, InterruptedException {
         visit(library.barcodes(), mount -> {
@@ -126,7 +138,7 @@ public final class Rebuild {
      * Reads the cartridges that the places do not know, and reports what they have then. The caller has their locks.
      *
      * @param hostName and {@code libraryId} for the settings
-     * @throws IOException also if a cartridge could not be read to its end, or a place has no catalog
+     * @throws IOException also if a cartridge could not be read to its end, or no place has a catalog
      */
     public void run(List<WarmPlace> places, String hostName, String libraryId)
             throws FsException, IOException, InterruptedException {
@@ -143,6 +155,11 @@ public final class Rebuild {
                 problems.add("the cartridges of the store " + place.id() + " that were read have no complete catalog:"
                         + " add others, or extract the files with tar as the labels say");
             }
+        }
+        if (problems.size() < places.size()) {
+            // the catalog of one store is enough for a restore
+            problems.forEach(watch::line);
+            problems.clear();
         }
         if (!failed.isEmpty()) {
             problems.add(
@@ -252,7 +269,7 @@ public final class Rebuild {
             watch.line("newer than that state: " + Counted.of(files, "file")
                     + (files == 0
                             ? ""
-                            : " on " + String.join(" ", newer.keySet()) + "; only tar gets them, as the label says"));
+                            : " on " + String.join(" ", newer.keySet()) + "; they need tar, or a newer state"));
         }
         return inUse || !states.isEmpty();
     }

@@ -75,7 +75,7 @@ public final class WarmPlace {
     }
 
     /** Whether a text is the id of a store, as labels have it. */
-    public static boolean isId(String text) {
+    static boolean isId(String text) {
         return text.matches("[0-9a-f]{16}");
     }
 

@@ -18,6 +18,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.FetchedCopies;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.catalog.CatalogInode.Run;
 import org.scoutfs.error.Reason;
@@ -77,18 +78,32 @@ public final class StoredBytes implements AutoCloseable {
         // in the order of the command line, so that each attempt orders the same restore
         for (Copy copy : copies) {
             ColdObjectException object = cold.get(copy);
-            if (object != null) {
-                copy.store().storage().orderRestore(object.name());
+            if (object != null && order(copy, object, reasons)) {
                 throw object;
             }
         }
         throw new IOException(String.join("; ", reasons));
     }
 
+    /** @return false if it would not come */
+    private static boolean order(Copy copy, ColdObjectException object, List<String> reasons) throws IOException {
+        if (!copy.store().isTape()) {
+            copy.store().storage().orderRestore(object.name());
+            return true;
+        }
+        try {
+            FetchedCopies.order(copy.store(), copy.record().place());
+            return true;
+        } catch (IOException e) {
+            reasons.add(Reason.of(e));
+            return false;
+        }
+    }
+
     private StoredObject open(Copy copy) throws IOException {
         StoredObject object = opened.get(copy);
         if (object == null) {
-            object = copy.store().open(copy.record().place());
+            object = FetchedCopies.open(copy.store(), copy.record().place());
             opened.put(copy, object);
         }
         if (object.size() != size) {

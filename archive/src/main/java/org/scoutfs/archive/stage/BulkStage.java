@@ -10,11 +10,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.archive.report.Tasks;
 import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -23,6 +26,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
 
 /** Stages many files for a command, with the failure model of {@link FileRun}. One thread, and some that copy. */
 public final class BulkStage implements AutoCloseable {
@@ -40,13 +44,16 @@ public final class BulkStage implements AutoCloseable {
     private final Workers threads;
     private final List<Named> batch = new ArrayList<>();
 
+    /** Whether all files that were added have had their turn. */
+    private volatile boolean requested;
+
     private record Named(long ino, @Nullable String path) {}
 
     public BulkStage(Volume volume, Sources sources, Host host, AgentLog log) {
         this.volume = volume;
         this.log = log;
         this.staging = new Staging(volume, sources, host.clock(), log, () -> false);
-        this.run = new FileRun(volume, host.clock(), log, staging::stageNow);
+        this.run = new FileRun(volume, host.clock(), log, this::stage);
         this.threads = new Workers("archive-stage", THREADS, host.threads()::platform);
     }
 
@@ -81,6 +88,7 @@ public final class BulkStage implements AutoCloseable {
      */
     public long finish() throws FsException, IOException, InterruptedException {
         stageBatch();
+        requested = true;
         for (List<Long> thawed = run.awaitRestores(); !thawed.isEmpty(); thawed = run.awaitRestores()) {
             volume.sync();
             for (int from = 0; from < thawed.size(); from += BATCH) {
@@ -89,8 +97,27 @@ public final class BulkStage implements AutoCloseable {
                 stageBatch();
             }
         }
+        requested = false;
         volume.sync();
         return run.failed();
+    }
+
+    /** Files on tape are all requested before a missing agent ends the command: the next one stages them. */
+    private void stage(long ino) throws FsException, IOException {
+        try {
+            staging.stageNow(ino);
+        } catch (OnTapeException e) {
+            for (ArchiveStore store : staging.sources().stores()) {
+                if (requested && store.id() == e.store() && !(Ownership.isOwner(volume, store) && store.isLocked())) {
+                    volume.sync();
+                    throw new IOException(
+                            "files on tape are requested, and come when an agent of this volume runs on "
+                                    + ShownText.of(store.tape().settings().host()) + ", which has the drives",
+                            e);
+                }
+            }
+            throw e;
+        }
     }
 
     /**

@@ -1,0 +1,97 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.jobs.JobReport;
+import org.scoutfs.archive.jobs.RebuildJob;
+import org.scoutfs.archive.rebuild.FromTape;
+import org.scoutfs.archive.rebuild.Rebuild;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+
+/** What {@code tape rebuild} and {@code archive restore --from-tape} share. */
+public final class RebuildOptions {
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            converter = Id.class,
+            description = "Rebuild the store with this id, if the library has cartridges of more stores than there are"
+                    + " places. Give one for each --store.")
+    private List<String> ids = List.of();
+
+    static final class Id implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (!text.matches("[0-9a-f]{16}")) {
+                throw new TypeConversionException("the id of a store has 16 digits 0-9 and a-f");
+            }
+            return text;
+        }
+    }
+
+    boolean isEmpty() {
+        return ids.isEmpty();
+    }
+
+    /** @param device null for the only library of this host */
+    public void rebuild(CommandLine command, StoreOptions stores, @Nullable String device, Host host)
+            throws FsException, IOException, InterruptedException {
+        if (!ids.isEmpty() && ids.size() != stores.names().size()) {
+            throw new ParameterException(command, "give one --id for each --store");
+        }
+        if (stores.names().stream().map(Storages::shown).distinct().count()
+                < stores.names().size()) {
+            throw new ParameterException(command, "a place is named twice");
+        }
+        JobTerminal terminal = new JobTerminal(command);
+        List<ObjectStorage> storages = new ArrayList<>();
+        try {
+            boolean served = ids.isEmpty();
+            for (String name : stores.names()) {
+                storages.add(stores.storage(name, host));
+                served &= FromTape.hasAgent(storages.getLast());
+            }
+            if (served) {
+                for (ArchiveStore store : stores.open(host)) {
+                    try (store) {
+                        terminal.run(host, List.of(store), null, RebuildJob.KIND, List.of());
+                    }
+                }
+            } else {
+                FromTape.rebuild(storages, ids, device, TapeAccess.ofHost(), host, new Shown(terminal));
+            }
+        } finally {
+            terminal.progress("");
+            storages.forEach(ObjectStorage::close);
+        }
+    }
+
+    /** A signal just ends the process: nothing is written to tape. */
+    private record Shown(JobTerminal terminal) implements Rebuild.Watch {
+        @Override
+        public void line(String text) {
+            terminal.line(new JobReport.Line(text, false));
+        }
+
+        @Override
+        public void progress(String text) {
+            terminal.progress(text);
+        }
+
+        @Override
+        public boolean isStopped() {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package org.scoutfs.app.tape;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.archive.RebuildOptions;
+import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs tape rebuild}. */
+@Command(
+        name = "rebuild",
+        description = {
+            "Make the lost warm place of a tape store anew from its cartridges.%n",
+            "Name an empty directory or bucket for each store. All cartridges in the library are read to their end, and"
+                    + " none is written. Run it again after an interruption, and to add cartridges from a shelf or one"
+                    + " by one in a single drive. Until a restore or an agent has used the store, these may bring a"
+                    + " newer state.%n"
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  scoutfs tape rebuild --store /srv/warm",
+            "  scoutfs tape rebuild --store /srv/first --store /srv/second /dev/sg4"
+        })
+final class RebuildCommand extends CommandWithHelp implements Callable<Integer> {
+    @Mixin
+    private StoreOptions stores = new StoreOptions();
+
+    @Mixin
+    private RebuildOptions options = new RebuildOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "DEVICE",
+            description = "Use this changer, or this drive without one. Default: the only one of this host.")
+    private @Nullable String device;
+
+    @Override
+    public Integer call() throws FsException, IOException, InterruptedException {
+        try (Host host = Host.system()) {
+            options.rebuild(commandLine(), stores, device, host);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,68 @@
+package org.scoutfs.archive.restore;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+
+/** Stores that were made anew from their cartridges: each has the state that was last written to those it had. */
+public final class RebuiltStores {
+    private RebuiltStores() {}
+
+    /**
+     * The order in which their catalogs are to be tried. It is as given unless one was rebuilt.
+     *
+     * @throws FsException EINVAL if then they are not of one volume, as may be in a shared library
+     */
+    public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores, HostClock clock) throws FsException {
+        if (stores.size() == 1 || stores.stream().noneMatch(RebuiltStores::isRebuilt)) {
+            return stores;
+        }
+        Map<ArchiveStore, CatalogState> latest = new HashMap<>();
+        for (ArchiveStore store : stores) {
+            requireOneVolume(stores.getFirst(), store);
+            latest.put(store, latest(store, clock));
+        }
+        Comparator<CatalogState> order =
+                Comparator.comparingLong(CatalogState::unixSeconds).thenComparingLong(CatalogState::seq);
+        return stores.stream()
+                .sorted(Comparator.comparing(latest::get, order.reversed()))
+                .toList();
+    }
+
+    private static void requireOneVolume(ArchiveStore one, ArchiveStore other) throws FsException {
+        if (one.fsid() != other.fsid() && !one.isReadBy(other.fsid()) && !other.isReadBy(one.fsid())) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    one.location() + " and " + other.location()
+                            + " are stores of different volumes: restore each by itself");
+        }
+    }
+
+    private static boolean isRebuilt(ArchiveStore store) {
+        try {
+            return store.isTape() && StoreHistory.isRebuilt(store.storage());
+        } catch (IOException e) {
+            // the restore reports a store that does not answer
+            return false;
+        }
+    }
+
+    private static CatalogState latest(ArchiveStore store, HostClock clock) {
+        CatalogState none = new CatalogState(-1, 0, 0, 0);
+        try {
+            return Objects.requireNonNullElse(new Catalog(store.storage(), clock).latest(), none);
+        } catch (IOException e) {
+            return none;
+        }
+    }
+}

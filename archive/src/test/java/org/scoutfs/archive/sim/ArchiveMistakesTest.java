@@ -1,13 +1,6 @@
 package org.scoutfs.archive.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,8 +10,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.sim.Mistake;
 import org.scoutfs.sim.Mistake.Edit;
-import org.scoutfs.sim.MistakenEngine;
-import org.scoutfs.sim.Scenario;
 
 /**
  * Faults that the archive once had, or could have, are planted in it, and each is found by one of the seeds 1 to 100.
@@ -26,7 +17,6 @@ import org.scoutfs.sim.Scenario;
 @Tag("system")
 @ExtendWith(QuietEngine.class)
 class ArchiveMistakesTest {
-    private static final int SEEDS = 100;
 
     @TempDir
     private Path dir;
@@ -126,33 +116,10 @@ class ArchiveMistakesTest {
         return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by), finding, seed);
     }
 
-    /** @param finding a pattern: other findings do not show that this mistake is found */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
     void isFound(Mistake mistake, String finding, long recorded) throws Exception {
 
-        MistakenEngine engine = new MistakenEngine(mistake, "org.scoutfs.archive.");
-        engine.loadClass("org.scoutfs.archive."
-                + mistake.where().replaceAll("^archive/|\\..*", "").replace('/', '.'));
-        assertThat(engine.isPlanted())
-                .as("%s still calls %s", mistake.where(), mistake.call())
-                .isTrue();
-        Method run = engine.loadClass(ArchiveSimulation.class.getName())
-                .getDeclaredMethod("run", long.class, Path.class, Consumer.class);
-        run.setAccessible(true);
-        for (long seed : LongStream.concat(LongStream.of(recorded), LongStream.rangeClosed(1, SEEDS))
-                .distinct()
-                .toArray()) {
-            try {
-                run.invoke(null, seed, dir, Scenario.SILENT);
-            } catch (InvocationTargetException e) {
-                assertThat(e.getCause()).isInstanceOf(AssertionError.class);
-                System.out.printf("%s: %.300s%n", mistake, e.getCause().getMessage());
-                if (Pattern.compile(finding).matcher(e.getCause().getMessage()).find()) {
-                    return;
-                }
-            }
-        }
-        throw new AssertionError(mistake + ": nothing found");
+        SeedRange.requireFinding(mistake, "run", dir, finding, recorded);
     }
 }

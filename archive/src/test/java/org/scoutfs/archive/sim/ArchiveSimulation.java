@@ -65,7 +65,7 @@ final class ArchiveSimulation {
                     } else {
                         new TapeCalm(world, life).run();
                     }
-                    return;
+                    break;
                 }
                 life.losePower();
             }
@@ -75,11 +75,28 @@ final class ArchiveSimulation {
             world.throwFinding();
             if (world.oneIn(3)) {
                 // the other one is lost, too
-                world.stores = List.of(world.any(world.stores));
+                world.stores =
+                        List.of(world.tape == null ? world.any(world.stores) : world.any(world.tape.tapeStores()));
             }
-            restore = Restore.choose(world);
+            boolean rebuilds = world.tape != null && world.tape.losesWarmPlaces();
+            restore = rebuilds && !TapeRebuild.run(world) ? null : Restore.choose(world);
             if (restore == null) {
                 return;
+            }
+        }
+        if (world.tape != null && world.tape.losesWarmPlaces()) {
+            restoreFromTape(world, user);
+        }
+    }
+
+    /** All but the cartridges is lost. */
+    private static void restoreFromTape(World world, RandomUser user) throws Exception {
+        world.stores = List.copyOf(world.tape.tapeStores());
+        Restore restore = TapeRebuild.run(world) ? Restore.choose(world) : null;
+        if (restore != null) {
+            try (VolumeLife life = new VolumeLife(world, user, 1)) {
+                restore.intoAndRead(life);
+                world.count(Event.RESTORE_FROM_TAPE_ALONE);
             }
         }
     }

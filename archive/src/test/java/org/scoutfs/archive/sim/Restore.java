@@ -89,6 +89,12 @@ final class Restore {
         }
     }
 
+    /** As {@link #into}, and reads all files. */
+    void intoAndRead(VolumeLife life) throws Exception {
+        into(life);
+        readAll(life, world.history.now(), false);
+    }
+
     private KnownTree fill(VolumeLife life, boolean drill) throws Exception {
         world.note("restore of " + state + " of " + source);
         StoredTree expected = new StoredTree(world, source, state, world.stores);

@@ -1,5 +1,10 @@
 package org.scoutfs.archive.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -7,6 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.scoutfs.sim.Mistake;
+import org.scoutfs.sim.MistakenEngine;
 import org.scoutfs.sim.Outcome;
 import org.scoutfs.sim.Scenario;
 
@@ -45,5 +54,40 @@ final class SeedRange {
             throw findings.getFirst();
         }
         return seedsWith.keySet();
+    }
+
+    /**
+     * Plants a mistake, and runs the recorded seed, then the seeds 1 to 100.
+     *
+     * @param method of {@link ArchiveSimulation}
+     * @param finding a pattern: other findings do not show that this mistake is found
+     */
+    static void requireFinding(Mistake mistake, String method, Path dir, String finding, long recorded)
+            throws Exception {
+        // loading only the archive anew saves seconds
+        MistakenEngine engine = new MistakenEngine(
+                mistake, mistake.where().startsWith("archive/") ? "org.scoutfs.archive." : "org.scoutfs.");
+        engine.loadClass(
+                "org.scoutfs." + mistake.where().replaceAll("\\..*", "").replace('/', '.'));
+        assertThat(engine.isPlanted())
+                .as("%s still calls %s", mistake.where(), mistake.call())
+                .isTrue();
+        Method run = engine.loadClass(ArchiveSimulation.class.getName())
+                .getDeclaredMethod(method, long.class, Path.class, Consumer.class);
+        run.setAccessible(true);
+        for (long seed : LongStream.concat(LongStream.of(recorded), LongStream.rangeClosed(1, 100))
+                .distinct()
+                .toArray()) {
+            try {
+                run.invoke(null, seed, dir, Scenario.SILENT);
+            } catch (InvocationTargetException e) {
+                assertThat(e.getCause()).isInstanceOf(AssertionError.class);
+                System.out.printf("%s: %.300s%n", mistake, e.getCause().getMessage());
+                if (Pattern.compile(finding).matcher(e.getCause().getMessage()).find()) {
+                    return;
+                }
+            }
+        }
+        throw new AssertionError(mistake + ": nothing found");
     }
 }

@@ -34,8 +34,17 @@ final class TapeCalm {
             new SettledWishes(world, life, calm).run();
         }
         calm.awaitArchived();
+        if (world.damaged && room.hasRobot() && room.has(TapeFeature.JOBS)) {
+            for (TapeStore store : room.tapeStores()) {
+                new TapeRepair(world, life, store).run();
+            }
+            calm.awaitArchived();
+        }
         archiveKnownChange();
         room.tapeStores().forEach(this::requireFewCopies);
+        if (room.losesWarmPlaces()) {
+            awaitCatalogOnTape();
+        }
         if (world.oneIn(4)) {
             idle();
         }
@@ -48,9 +57,7 @@ final class TapeCalm {
     }
 
     private void endFaults() {
-        room.failAfter(0, null);
-        room.library.failAfter(0, null);
-        room.cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+        room.endFaults();
         life.operator.errs = false;
         first.processes.forEach(process -> process.killAfterSteps(Long.MAX_VALUE));
         calm.endFaults();
@@ -82,14 +89,25 @@ final class TapeCalm {
         }
     }
 
-    /** Within half an hour the robot has emptied the drives, and then nothing moves. */
+    /** From then on the cartridges alone have all that the volume has. */
+    private void awaitCatalogOnTape() throws Exception {
+        for (TapeStore store : room.tapeStores()) {
+            calm.poll(
+                    "the catalog of " + store + " is on tape", VolumeLife.PROGRESS_NANOS, store::hasLatestStateOnTape);
+            store.momentOnTape = store.promisedMoment;
+        }
+    }
+
+    /** The robot empties the drives, and then nothing moves. */
     private void idle() throws Exception {
         long halfHour = TimeUnit.MINUTES.toNanos(30) / world.pace;
         awaitNoRequests();
-        life.advance(halfHour);
-        long before = room.moves;
-        life.advance(halfHour);
-        world.require(room.moves == before, "an idle agent has sent %d commands that move tape", room.moves - before);
+        // releases change the catalog, and its copy may need cartridges to be labelled
+        calm.poll("no tape has moved for half an hour", 4 * halfHour, () -> {
+            long before = room.moves;
+            life.advance(halfHour);
+            return room.moves == before;
+        });
         for (SimulatedDrive drive : room.drives) {
             world.require(!room.hasRobot() || drive.cartridge() == null, "%s is idle and not unloaded", drive.name());
         }

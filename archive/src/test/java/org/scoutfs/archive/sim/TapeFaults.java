@@ -3,6 +3,10 @@ package org.scoutfs.archive.sim;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.jobs.LibraryJobs;
+import org.scoutfs.archive.repack.CartridgeCheck;
+import org.scoutfs.archive.repack.Repack;
 import org.scoutfs.host.Simulation;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive.Fault;
@@ -34,6 +38,24 @@ final class TapeFaults {
         steps.accept(room.has(TapeFeature.FOREIGN) && room.hasRobot() ? 1 : 0, this::overwrite);
         steps.accept(room.has(TapeFeature.LOSSES) ? 2 : 0, this::lose);
         steps.accept(room.has(TapeFeature.OLD_RECORDS) ? 2 : 0, this::setRecordBack);
+        steps.accept(room.has(TapeFeature.JOBS) ? 8 : 0, this::runJob);
+    }
+
+    /** It may fail for many reasons. What counts is that nothing is lost. */
+    private void runJob() {
+        String barcode = anyCartridge().barcode();
+        TapeStore store = room.owner(barcode);
+        if (store == null) {
+            return;
+        }
+        int choice = world.random.nextInt(8);
+        String kind = choice == 0 ? LibraryJobs.EXPORT : choice < 3 ? CartridgeCheck.KIND : Repack.KIND;
+        List<String> arguments = choice == 3 ? List.of(barcode, Repack.RETIRE) : List.of(barcode);
+        ProcessLife command = TapeCommands.start(world, life, store, kind, arguments);
+        room.interruptions++;
+        if (room.has(TapeFeature.KILLS_AT_STEPS) && world.oneIn(3)) {
+            command.killAfterSteps(world.random.nextInt(2 * MAX_STEPS));
+        }
     }
 
     private void failDevice() {
@@ -50,7 +72,7 @@ final class TapeFaults {
     private void killAgent() {
         ProcessLife agent = life.agents.on(life.machines.getFirst());
         if (agent != null) {
-            agent.killAfterSteps(world.random.nextInt(MAX_STEPS));
+            agent.killAfterSteps(world.random.nextInt(world.oneIn(3) ? 3 * MAX_STEPS : MAX_STEPS));
         }
     }
 
@@ -100,7 +122,7 @@ final class TapeFaults {
         if (takeOut(cartridge)) {
             boolean empty = cartridge.size() == 2;
             SimulatedCartridge back = empty ? room.foreign(cartridge.barcode()) : cartridge;
-            life.cluster.run(() -> room.library.insert(back));
+            life.cluster.run(() -> room.library.insertIfAbsent(back));
             if (empty) {
                 world.count(Event.CARTRIDGE_OVERWRITTEN);
             }
@@ -123,10 +145,11 @@ final class TapeFaults {
     private void setRecordBack() throws IOException {
         TapeStore store = world.any(room.tapeStores());
         String barcode = anyCartridge().barcode();
-        List<byte[]> records = store.records.get(barcode);
-        if (records != null && records.size() > 1) {
+        List<CartridgeRecord> records = store.records.get(barcode);
+        if (store.record(barcode) != null && records.size() > 1) {
             life.machines.getFirst().processes.forEach(ProcessLife::kill);
-            store.objects.put(TapeStore.RECORDS + barcode, world.any(records));
+            store.data().cartridges().put(world.any(records));
+            store.forgetCopies();
             world.count(Event.CARTRIDGE_RECORD_WENT_BACK);
             world.note(barcode);
         }

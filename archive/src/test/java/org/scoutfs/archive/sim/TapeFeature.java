@@ -17,8 +17,14 @@ enum TapeFeature {
     /** Cartridges with other data, also under a barcode of a store. */
     FOREIGN(30),
     LOSSES(15),
+
+    /** Verify, repack and export. */
+    JOBS(50),
     /** The record of a cartridge is replaced by an earlier one. */
-    OLD_RECORDS(20);
+    OLD_RECORDS(20),
+
+    /** The warm places are lost with the volume, also at the end. Only with a robot. */
+    REBUILDS(40);
 
     private final int percent;
 
@@ -34,7 +40,7 @@ enum TapeFeature {
 
     /** Only files of several parts have pieces, and only a second store saves a file from a bad cartridge. */
     static void adapt(Set<Feature> features, Random random) {
-        features.removeAll(Set.of(Feature.DIRECTORY, Feature.IDLE_HOURS, Feature.PRUNE));
+        features.removeAll(Set.of(Feature.DIRECTORY, Feature.IDLE_HOURS));
         if (random.nextInt(6) == 0) {
             features.add(Feature.MANY_PARTS);
         }

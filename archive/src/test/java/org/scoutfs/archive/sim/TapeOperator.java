@@ -9,6 +9,7 @@ import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.CartridgeRecords;
 import org.scoutfs.archive.jobs.LabelJob;
 import org.scoutfs.archive.jobs.LibraryJobs;
+import org.scoutfs.archive.repack.Losses;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive;
@@ -68,7 +69,6 @@ final class TapeOperator {
         for (String barcode : List.copyOf(room.asked)) {
             SimulatedCartridge cartridge = room.cartridges.get(barcode);
             if (cartridge == null) {
-                room.asked.remove(barcode);
                 giveUp(barcode);
             } else if (room.hasRobot()) {
                 room.asked.remove(barcode);
@@ -76,6 +76,16 @@ final class TapeOperator {
             } else {
                 putIntoDrive(cartridge);
             }
+        }
+    }
+
+    /** All from the shelf, and what was exported, into slots. In the simulation. */
+    void fetchAll() {
+        for (SimulatedCartridge cartridge : List.copyOf(room.cartridges.values())) {
+            if (room.library.addressOf(cartridge) == SimulatedLibrary.MAIL_SLOT) {
+                room.library.removeFromSlot(cartridge);
+            }
+            room.library.insertIfAbsent(cartridge);
         }
     }
 
@@ -90,7 +100,7 @@ final class TapeOperator {
         if (mailSlotIsFree && world.oneIn(2)) {
             room.library.put(SimulatedLibrary.MAIL_SLOT, cartridge);
         } else {
-            room.library.insert(cartridge);
+            room.library.insertIfAbsent(cartridge);
         }
     }
 
@@ -146,24 +156,13 @@ final class TapeOperator {
         }
     }
 
-    private void giveUp(String barcode) throws Exception {
-        killAgent();
-        for (TapeStore store : room.tapeStores()) {
-            if (store.owns(barcode)) {
-                CartridgeRecords records = store.data().cartridges();
-                records.put(records.get(barcode).atLeast(CartridgeRecord.State.LOST));
-                world.count(Event.CARTRIDGE_GIVEN_UP);
-            }
-        }
-    }
-
-    private void killAgent() {
-        for (Machine machine : life.machines) {
-            ProcessLife agent = life.agents.on(machine);
-            if (agent != null) {
-                agent.kill();
-                life.agents.start(machine, false);
-            }
+    private void giveUp(String barcode) throws IOException {
+        TapeStore store = room.owner(barcode);
+        CartridgeRecord record = store == null ? null : store.record(barcode);
+        if (record == null || record.state() == CartridgeRecord.State.LOST) {
+            room.asked.remove(barcode);
+        } else {
+            run(store, Losses.LOSE, List.of(barcode), Event.CARTRIDGE_GIVEN_UP);
         }
     }
 }

@@ -90,6 +90,16 @@ final class TapeRoom {
         return !has(TapeFeature.NO_ROBOT);
     }
 
+    boolean losesWarmPlaces() {
+        return has(TapeFeature.REBUILDS) && hasRobot();
+    }
+
+    void endFaults() {
+        failAfter(0, null);
+        library.failAfter(0, null);
+        cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+    }
+
     /** One tape store, two in this library, or one before or behind a bucket. */
     List<SimulatedStore> stores(long fsid) throws IOException {
         String id =
@@ -127,6 +137,15 @@ final class TapeRoom {
                 .filter(TapeStore.class::isInstance)
                 .map(TapeStore.class::cast)
                 .toList();
+    }
+
+    /** Null for a foreign barcode, and if the store is lost. */
+    @Nullable
+    TapeStore owner(String barcode) {
+        return tapeStores().stream()
+                .filter(store -> store.owns(barcode))
+                .findFirst()
+                .orElse(null);
     }
 
     void add(SimulatedCartridge cartridge) {
@@ -223,6 +242,10 @@ final class TapeRoom {
                     "tape file %d of %s is overwritten",
                     files,
                     cartridge.barcode());
+            if (before != null && files < before) {
+                world.count(Event.CARTRIDGE_ERASED);
+                tapeStores().forEach(TapeStore::forgetCopies);
+            }
         }
     }
 }

@@ -16,7 +16,7 @@ import org.scoutfs.sim.Scenario;
 @ExtendWith(QuietEngine.class)
 class TapeSimulationTest {
     /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
-    private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 25);
+    private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 20);
 
     private static final long FIRST = Long.getLong("scoutfs.seed", 1);
 

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.cartridges.Fields;
 import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.cartridges.TapePiece;
 import org.scoutfs.archive.cartridges.TapeSettings;
@@ -41,12 +43,19 @@ final class TapeStore extends SimulatedStore {
     /** All members that the store was ever told of, by the origin of their copy. */
     final Map<Address, Set<TapePiece>> pieces = new LinkedHashMap<>();
 
-    /** What the warm place has had for each cartridge, the present one last. */
-    final SortedMap<String, List<byte[]>> records = new TreeMap<>();
+    /** What the warm place has had for the present label of each cartridge. */
+    final SortedMap<String, List<CartridgeRecord>> records = new TreeMap<>();
+
+    /** The cartridges have a state of this moment or a later one. */
+    int momentOnTape;
 
     private final TapeRoom room;
     private final String prefix;
     private final Set<Address> damaged = new HashSet<>();
+
+    /** Tape files with a bad block, which may be in the index. */
+    private final Set<String> damagedArchives = new HashSet<>();
+
     private int made;
 
     TapeStore(World world, int id, long fsid, TapeSettings settings) throws IOException {
@@ -106,6 +115,11 @@ final class TapeStore extends SimulatedStore {
         return new TapeData(objects, direct().id());
     }
 
+    @Nullable
+    CartridgeRecord record(String barcode) throws IOException {
+        return data().cartridges().get(barcode);
+    }
+
     @Override
     void changed(String object) throws IOException {
         super.changed(object);
@@ -118,10 +132,17 @@ final class TapeStore extends SimulatedStore {
         }
         if (object.startsWith(TapeData.ARCHIVES)) {
             indexed(Address.parse(object.substring(TapeData.ARCHIVES.length()) + "@0"));
+        } else if (object.startsWith("tape/retired/")) {
+            world.count(Event.CARTRIDGE_RETIRED);
         } else if (object.startsWith(RECORDS)) {
             String barcode = object.substring(RECORDS.length());
-            records.computeIfAbsent(barcode, _ -> new ArrayList<>()).add(objects.get(object));
-            if (data().cartridges().get(barcode).state() == CartridgeRecord.State.SUSPECT) {
+            CartridgeRecord record = record(barcode);
+            List<CartridgeRecord> earlier = records.computeIfAbsent(barcode, _ -> new ArrayList<>());
+            earlier.removeIf(other -> record == null || !other.label().equals(record.label()));
+            if (record != null) {
+                earlier.add(record);
+            }
+            if (record != null && record.state() == CartridgeRecord.State.SUSPECT) {
                 world.count(Event.CARTRIDGE_SUSPECT);
             }
         }
@@ -131,7 +152,7 @@ final class TapeStore extends SimulatedStore {
         SimulatedCartridge cartridge = room.cartridges.get(at.barcode());
         world.require(owns(at.barcode()), "%s has written on %s", this, at.barcode());
         world.require(
-                cartridge == null || at.fileNumber() < cartridge.confirmedFiles(),
+                cartridge == null || cartridge.isOnTape(at.fileNumber()),
                 "%s gets the index of %s, which no drive has confirmed",
                 this,
                 at.archive());
@@ -144,7 +165,9 @@ final class TapeStore extends SimulatedStore {
             } else if (member.file().kind() == SourceFile.Kind.USER) {
                 pieces.computeIfAbsent(origin, _ -> new LinkedHashSet<>())
                         .add(new TapePiece(address, archive.place(), member));
-                if (member.piece() > 0 && !origin.barcode().equals(at.barcode())) {
+                if (member.piece() == 0 && member.origin() != null) {
+                    world.count(Event.PIECE_REPACKED);
+                } else if (member.piece() > 0 && !origin.barcode().equals(at.barcode())) {
                     world.count(Event.FILE_CROSSES_CARTRIDGES);
                 }
             }
@@ -171,6 +194,19 @@ final class TapeStore extends SimulatedStore {
                 && cartridge.peek(piece.address().fileNumber(), offset, to.asSlice(0, member.bytesOf(part)));
     }
 
+    /** The cartridges with pieces of a copy that cannot be read. */
+    List<String> unreadable(ArchiveRecord record) throws IOException {
+        MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
+        List<String> barcodes = new ArrayList<>();
+        for (TapePiece piece : pieces.get(TapeObject.origin(record.place()))) {
+            if (data().cartridgeOf(piece.address()) != null
+                    && !piece.member().parts().stream().allMatch(part -> peek(piece, part, buffer))) {
+                barcodes.add(piece.address().barcode());
+            }
+        }
+        return barcodes;
+    }
+
     /** Any block of an archive that has a piece of the copy, or its filemark, or the label before it. */
     @Override
     void damage(ArchiveRecord record) throws IOException {
@@ -184,6 +220,9 @@ final class TapeStore extends SimulatedStore {
         boolean label = room.hasRobot() && world.oneIn(10);
         cartridge.damage(label ? 0 : cartridge.positionOf(at.fileNumber()) + block);
         world.count(Event.BAD_BLOCK);
+        if (!label) {
+            damagedArchives.add(at.archive());
+        }
         world.note(label ? "the label of " + at.barcode() : "block " + block + " of " + at.archive());
         noteDamage(at.barcode(), other -> {
             long from = other.member().offset();
@@ -192,6 +231,29 @@ final class TapeStore extends SimulatedStore {
                     && from / settings.blockBytes() <= block
                     && block * settings.blockBytes() < from + other.member().storedBytes();
         });
+    }
+
+    /** By the store's own note. A rebuild shows whether that is true. */
+    boolean hasLatestStateOnTape() throws IOException {
+        return objects.info("tape/catalog") != null
+                && Fields.decode(objects.get("tape/catalog")).number("seq")
+                        == catalog().latest().seq();
+    }
+
+    /** Everything in the warm place is gone, also the indexes that a bad block has taken from the tape. */
+    void loseWarmPlace() throws IOException {
+        for (String barcode : room.cartridges.keySet()) {
+            if (damagedArchives.stream().anyMatch(archive -> archive.startsWith(barcode + "/"))) {
+                noteDamage(
+                        barcode,
+                        piece -> damagedArchives.contains(piece.address().archive()));
+            }
+        }
+        objects.delete(list("").keySet());
+        forgetCopies();
+        records.values().forEach(List::clear);
+        fault = Fault.NONE;
+        promisedMoment = world.damaged ? 0 : momentOnTape;
     }
 
     /** Some pieces on a cartridge cannot be read any more. */

@@ -6,5 +6,8 @@
  * was, and {@code StoredTree} compares catalogs and restored volumes with it. The product runs as a
  * {@code ProcessLife}, which reaches the volume through {@code WatchedVolume} and the stores through
  * {@code StoreClient}.
+ *
+ * <p>A seed with tape has a {@code TapeRoom}, which processes reach through {@code WatchedBus}. {@code TapeFaults} join
+ * its turmoil, and it ends in {@code TapeCalm}. The other seeds draw no random number for any of that.
  */
 package org.scoutfs.archive.sim;

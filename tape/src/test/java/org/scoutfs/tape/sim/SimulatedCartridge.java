@@ -126,6 +126,11 @@ public final class SimulatedCartridge {
         return fileAt(flushed);
     }
 
+    /** Whether it is confirmed, or ends in a bad block, which no reader can tell from a bad filemark. */
+    public boolean isOnTape(int file) {
+        return file < confirmedFiles() || file == confirmedFiles() && flushed > 0 && !objects.get(flushed - 1).readable;
+    }
+
     /** Of the first block of a tape file. */
     public int positionOf(int file) {
         int position = 0;
@@ -135,9 +140,9 @@ public final class SimulatedCartridge {
         return position;
     }
 
-    /** Reads without a drive. Returns false for a bad block, and unless the file is confirmed and has these bytes. */
+    /** Reads without a drive. Returns false for a bad block, and unless the file is on tape and has these bytes. */
     public boolean peek(int file, long offset, MemorySegment to) {
-        if (file >= confirmedFiles()) {
+        if (!isOnTape(file)) {
             return false;
         }
         to.fill((byte) 0);

@@ -153,6 +153,18 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
+    /** As {@link #insert}, beside another operator. */
+    public void insertIfAbsent(SimulatedCartridge cartridge) {
+        lock.lock();
+        try {
+            if (addressOf(cartridge) < 0) {
+                insert(cartridge);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** As {@link #remove}, but one in a drive stays there. */
     public boolean removeFromSlot(SimulatedCartridge cartridge) {
         lock.lock();

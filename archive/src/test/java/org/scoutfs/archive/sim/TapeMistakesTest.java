@@ -1,0 +1,64 @@
+package org.scoutfs.archive.sim;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.scoutfs.sim.Mistake;
+import org.scoutfs.sim.Mistake.Edit;
+
+/** As {@link ArchiveMistakesTest}, for the seeds with tape. */
+@Tag("system")
+@ExtendWith(QuietEngine.class)
+class TapeMistakesTest {
+    @TempDir
+    private Path dir;
+
+    /** Each with the finding that shows it, and the first seed that has that. */
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                Arguments.of(
+                        new Mistake(
+                                "a batch is reported before its filemark is on tape",
+                                "tape/cartridge/BlockRing.write",
+                                "writeFilemark",
+                                Edit.REPLACED,
+                                "archive/sim/EarlyFilemarks"),
+                        "no drive has confirmed",
+                        7),
+                Arguments.of(
+                        new Mistake(
+                                "unknown archives are overwritten",
+                                "tape/cartridge/Cartridge.append",
+                                "one",
+                                Edit.LEFT_OUT),
+                        "is overwritten",
+                        1),
+                Arguments.of(
+                        new Mistake(
+                                "the position is saved past files that wait for tape",
+                                "archive/copy/TapePositions.next",
+                                "hasPassed",
+                                Edit.TRUE),
+                        "all files are in|its users ask for|lacks",
+                        19),
+                Arguments.of(
+                        new Mistake(
+                                "repack takes needed copies for dead",
+                                "archive/repack/NeededMembers.visit",
+                                "contains",
+                                Edit.TRUE),
+                        "is gone|cannot be read|damaged copy|all files are in",
+                        2));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakes")
+    void isFound(Mistake mistake, String finding, long recorded) throws Exception {
+        SeedRange.requireFinding(mistake, "runWithTape", dir, finding, recorded);
+    }
+}

@@ -161,6 +161,13 @@
             </dependency>
             <dependency>
                 <groupId>org.scoutfs</groupId>
+                <artifactId>scoutfs-tape</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.scoutfs</groupId>
                 <artifactId>scoutfs-app</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -279,6 +279,7 @@ public final class Selftest {
             }
             case CARTRIDGE_FULL ->
                 throw new IOException("the cartridge in " + drive.name() + " is full; give a smaller --size");
+            case PAUSED -> throw new IllegalStateException("paused without being asked");
         }
     }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
                     + " states.",
             "",
             "Example:",
-            "  scoutfs archive adopt -p /mnt/volume --store /mnt/tape"
+            "  scoutfs archive adopt -p /mnt/volume --store /mnt/cold"
         })
 final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  scoutfs archive init -p /mnt/volume --store /mnt/tape        once",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/tape --release-after 30d --high-water 85 --low-water 75",
-            "  scoutfs archive status -p /mnt/volume --store /mnt/tape"
+            "  scoutfs archive init -p /mnt/volume --store /mnt/cold        once",
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --release-after 30d --high-water 85 --low-water 75",
+            "  scoutfs archive status -p /mnt/volume --store /mnt/cold"
         },
         subcommands = {
             InitCommand.class,

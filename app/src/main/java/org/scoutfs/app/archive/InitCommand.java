@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
             "An agent works only on a directory that was made so. If the file system of the store is not mounted, the"
                     + " agent notices that and waits."
         },
-        footer = {"", "Example:", "  scoutfs archive init -p /mnt/volume --store /mnt/tape"})
+        footer = {"", "Example:", "  scoutfs archive init -p /mnt/volume --store /mnt/cold"})
 public final class InitCommand extends CommandWithHelp implements Callable<Integer> {
     static final String ONLY_DEVICE = "auto";
 

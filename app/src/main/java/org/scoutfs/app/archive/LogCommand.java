@@ -47,7 +47,7 @@ import picocli.CommandLine.ParameterException;
             "",
             "Examples:",
             "  scoutfs archive log report.tar",
-            "  scoutfs archive log --store /mnt/tape /projects/report.tar"
+            "  scoutfs archive log --store /mnt/cold /projects/report.tar"
         })
 public final class LogCommand extends ListingCommand {
     @Mixin

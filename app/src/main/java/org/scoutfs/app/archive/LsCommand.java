@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " whether the contents are in the store, and the name.",
             "",
             "Example:",
-            "  scoutfs archive ls --store /mnt/tape --at yesterday /projects"
+            "  scoutfs archive ls --store /mnt/cold --at yesterday /projects"
         })
 final class LsCommand extends ListingCommand {
     @Mixin

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Ends with 1 if something stays because it is damaged or cannot be read.",
             "",
             "Example:",
-            "  scoutfs archive prune -p /mnt/volume --store /mnt/tape --min-age 30d --dry-run"
+            "  scoutfs archive prune -p /mnt/volume --store /mnt/cold --min-age 30d --dry-run"
         })
 public final class PruneCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin

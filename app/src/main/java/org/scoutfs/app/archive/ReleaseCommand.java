@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  scoutfs archive release results",
-            "  scoutfs archive release -p /mnt/volume --store /mnt/tape /mnt/volume/a/file",
-            "  scoutfs archive release -p /mnt/volume --store /mnt/tape /mnt/volume/a"
+            "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a/file",
+            "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a"
         })
 public final class ReleaseCommand extends FilesCommand {
     @Mixin

@@ -73,11 +73,11 @@ import picocli.CommandLine.Spec;
                     + " gives it back. Each file that gets earlier contents, or none, is listed.",
             "",
             "Examples:",
-            "  scoutfs archive restore --store /mnt/tape /dev/vg/meta /dev/vg/data",
-            "  scoutfs archive restore --store /mnt/tape --at '2026-03-01 18:30' /dev/vg/meta /dev/vg/data",
-            "  scoutfs archive restore --store /mnt/tape --at 2d --path /projects/report --into /mnt/volume/projects",
+            "  scoutfs archive restore --store /mnt/cold /dev/vg/meta /dev/vg/data",
+            "  scoutfs archive restore --store /mnt/cold --at '2026-03-01 18:30' /dev/vg/meta /dev/vg/data",
+            "  scoutfs archive restore --store /mnt/cold --at 2d --path /projects/report --into /mnt/volume/projects",
             "  scoutfs archive restore --store /srv/new --from-tape /dev/vg/meta /dev/vg/data",
-            "  scoutfs archive restore --store /mnt/tape --drill meta.img data.img -Q 0,127.0.0.1,42000"
+            "  scoutfs archive restore --store /mnt/cold --drill meta.img data.img -Q 0,127.0.0.1,42000"
         })
 final class RestoreCommand extends CommandWithHelp implements Callable<Integer> {
     @Spec

@@ -46,7 +46,7 @@ import picocli.CommandLine.ParameterException;
             "  files = [\"*.o\", \"core\"]    names of files",
             "  min_size, max_size         such as \"10M\"",
             "  owner, project             one, or a list",
-            "  stores = [\"/mnt/tape\"]     only these get a copy; name them with --store",
+            "  stores = [\"/mnt/cold\"]     only these get a copy; name them with --store",
             "  settle = \"1h\"              as the agent's --settle, also for small files",
             "  release_after = \"7d\"       or \"never\": then only for space or on request",
             "  archive = false            no copy, and no release",

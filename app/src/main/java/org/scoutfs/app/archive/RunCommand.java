@@ -39,10 +39,10 @@ import picocli.CommandLine.Spec;
                     + " release files: see 'scoutfs archive rules'.",
             "",
             "Examples:",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/tape --release-after 30d",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/tape --high-water 85 --low-water 75",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/tape --once        archive all there is, then end",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/tape --dry-run --release-after 30d"
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --release-after 30d",
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --high-water 85 --low-water 75",
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --once        archive all there is, then end",
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --dry-run --release-after 30d"
         })
 public final class RunCommand extends CommandWithHelp implements Callable<Integer> {
     private static final int THREADS_MAX = 64;

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  scoutfs archive stage results",
             "  find . -name '*.dat' -print0 | scoutfs archive stage -0 -",
-            "  scoutfs archive stage -p /mnt/volume --store /mnt/tape /mnt/volume/a/file"
+            "  scoutfs archive stage -p /mnt/volume --store /mnt/cold /mnt/volume/a/file"
         })
 public final class StageCommand extends FilesCommand {
     @Mixin

@@ -41,7 +41,7 @@ import picocli.CommandLine.Mixin;
                     + " requests.",
             "",
             "Example:",
-            "  scoutfs archive status -p /mnt/volume --store /mnt/tape"
+            "  scoutfs archive status -p /mnt/volume --store /mnt/cold"
         })
 public final class StatusCommand extends ListingCommand {
     private static final int LIMIT = 1000;

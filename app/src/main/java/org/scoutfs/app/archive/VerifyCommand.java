@@ -38,11 +38,11 @@ import picocli.CommandLine.Spec;
                     + " Copies on tape are only compared with the indexes: 'scoutfs tape verify' reads them.",
             "",
             "Examples:",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/tape /mnt/volume/a/file",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/tape --all",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/tape --store /mnt/disks --all --repair",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/tape --budget 100G",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/tape --report"
+            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold /mnt/volume/a/file",
+            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --all",
+            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --store /mnt/disks --all --repair",
+            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --budget 100G",
+            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --report"
         })
 public final class VerifyCommand extends FilesCommand {
     @Option(

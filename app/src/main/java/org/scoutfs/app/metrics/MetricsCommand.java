@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  scoutfs metrics",
             "  scoutfs metrics --http 9843                      http://127.0.0.1:9843/metrics",
-            "  scoutfs metrics --http 9843 --store /mnt/tape",
+            "  scoutfs metrics --http 9843 --store /mnt/cold",
             "  scoutfs metrics --textfile /var/lib/prometheus/node-exporter"
         })
 public final class MetricsCommand extends WatchCommand {

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  scoutfs scrub /mnt/volume",
             "  scoutfs scrub --rate 200M --progress /mnt/volume",
-            "  scoutfs scrub --data /mnt/tape /mnt/volume      contents, not metadata"
+            "  scoutfs scrub --data /mnt/cold /mnt/volume      contents, not metadata"
         })
 public final class ScrubCommand extends CommandWithHelp implements Callable<Integer> {
     /** As {@code scoutfs check}. */

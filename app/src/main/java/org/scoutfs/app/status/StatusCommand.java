@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  scoutfs status",
-            "  scoutfs status --store /mnt/tape --json | jq .problems",
+            "  scoutfs status --store /mnt/cold --json | jq .problems",
             "  scoutfs status --http 8080                    http://127.0.0.1:8080/"
         },
         exitCodeOnExecutionException = 3)

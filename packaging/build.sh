@@ -87,6 +87,19 @@ make_runtime() {
         --compress zip-6 --vm server --no-header-files --no-man-pages --output "$tree/runtime"
 }
 
+# In the launcher's order, from within $tree.
+classpath() {
+    local jars=(app/target/*.jar app/target/lib/*.jar) IFS=:
+    echo "${jars[*]}"
+}
+
+# What keep-version makes the archive of short commands of, on the host.
+prepare_commands() {
+    (cd -- "$tree" && "$java_home/bin/java" -XX:TieredStopAtLevel=1 -cp "$(classpath)" "$root/packaging/classes/Prepare.java" \
+        app/target/lib/picocli.jar "$work/picocli.jar" "$root/packaging/classes/commands.list" runtime/lib/commands.classlist)
+    mv -- "$work/picocli.jar" "$tree/app/target/lib/"
+}
+
 # Makes $tree: as a source tree that was built, without sources, and with a runtime.
 make_tree() {
     local jar candidate
@@ -99,28 +112,28 @@ make_tree() {
     done
     cp -- "$jar" "$tree/app/target/"
     cp -r -- "${jar%/*}/lib" "$tree/app/target/"
-    cp -r -- "$root"/{scoutfs,README.md,LICENSE,docs,packaging} "$tree/"
-    rm -r -- "$tree"/packaging/{build.sh,package} "$tree/docs/dev"
+    cp -r -- "$root"/{scoutfs,README.md,CHANGELOG.md,SECURITY.md,LICENSE,docs,packaging} "$tree/"
+    rm -r -- "$tree"/packaging/{build.sh,classes,package,release} "$tree/docs/dev"
     make_runtime
+    prepare_commands
     chmod -R u=rwX,go=rX -- "$tree"
     find "$tree" -exec touch -h -d "@$SOURCE_DATE_EPOCH" -- {} +
 }
 
-# The JVM's default archive, with our classes besides its own: whatever a short run through the engine uses, and all that are in our jars.
+# The JVM's default archive, with our classes besides its own. It has the same bytes in each build: its list is recorded, and its paths are relative.
 make_archive() {
-    local java=$tree/runtime/bin/java jar classpath
-    classpath=$(printf '%s:' "$tree"/app/target/*.jar "$tree"/app/target/lib/*.jar)
-    classpath=${classpath%:}
-    "$java" -Xshare:off -XX:+UseSerialGC -XX:DumpLoadedClassList="$work/used" --enable-native-access=ALL-UNNAMED -cp "$classpath" \
-        org.scoutfs.app.Main demo --embedded --cleanup --source "$tree/docs" "$work/demo" > "$work/log" 2>&1 || die "$(< "$work/log")"
+    local jar
     {
-        sed '/^#/d; s/ id: [0-9]*$//' "$work/used"
+        cat -- "$tree/runtime/lib/classlist" "$root"/packaging/classes/{commands,others}.list | sed '/^#/d; /^@cp /d; s/ id: [0-9]*$//'
         for jar in "$tree"/app/target/*.jar "$tree"/app/target/lib/scoutfs-*.jar; do
             "$java_home/bin/jar" --list --file "$jar" | sed -n '/-info\.class$/d; /^META-INF/d; s/\.class$//p'
         done
-    } | awk '!seen[$0]++' > "$work/classes"
-    "$java" -Xshare:dump -XX:+UseSerialGC -XX:SharedClassListFile="$work/classes" --enable-native-access=ALL-UNNAMED -cp "$classpath" \
-        > "$work/log" 2>&1 || die "$(< "$work/log")"
+    } | sort -u > "$work/sorted"
+    # classes before the lambdas in them
+    { grep -v '^@' "$work/sorted"; grep '^@' "$work/sorted"; } > "$work/classes"
+    (cd -- "$tree" && runtime/bin/java -Xshare:dump -Xmx256m -XX:+UseSerialGC -XX:SharedClassListFile="$work/classes" --enable-native-access=ALL-UNNAMED \
+        -cp "$(classpath)") > "$work/log" 2>&1 || die "$(< "$work/log")"
+    chmod 644 -- "$tree"/runtime/lib/server/*.jsa
     find "$tree/runtime/lib/server" -exec touch -d "@$SOURCE_DATE_EPOCH" -- {} +
 }
 
@@ -140,9 +153,14 @@ library_version() {
     } | sort -uV | sed -n '$s/GLIBC_//p'
 }
 
+# Files only: the size of a directory depends on the file system.
+installed_kib() {
+    find "$stage"/{etc,usr} -type f -printf '%s\n' | awk '{ sum += int(($1 + 1023) / 1024) } END { print sum }'
+}
+
 # Fills in a template of packaging/package.
 fill() {
-    sed "s|@VERSION@|$version|; s|@GLIBC@|$(library_version)|; s|@ARCH@|$1|; s|@SIZE@|$(du -sk --apparent-size "$stage" | cut -f 1)|; s|@STAGE@|$stage|; s|@FILES@|$work/files|" \
+    sed "s|@VERSION@|$version|; s|@GLIBC@|$(library_version)|; s|@ARCH@|$1|; s|@SIZE@|$(installed_kib)|; s|@STAGE@|$stage|; s|@FILES@|$work/files|" \
         "$root/packaging/package/$2"
 }
 
@@ -178,6 +196,7 @@ make_rpm() {
     } > "$work/files"
     fill "$arch" scoutfs.spec > "$work/scoutfs.spec"
     rpmbuild -bb --quiet --nodeps --target "$arch" --define "_binary_payload w$compression.xzdio" --define "_topdir $work/rpm" --define "_rpmdir $output" \
+        --define 'use_source_date_epoch_as_buildtime 1' --define 'clamp_mtime_to_source_date_epoch 1' --define '_buildhost localhost' \
         --define '_rpmfilename %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' "$work/scoutfs.spec" > "$work/log" 2>&1 || die "$(< "$work/log")"
     echo "$output/scoutfs-$version-1.$arch.rpm"
 }

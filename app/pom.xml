@@ -123,6 +123,33 @@
 
     <profiles>
         <profile>
+            <!-- The bill of materials of a release: bom.json beside the jar. -->
+            <id>sbom</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.cyclonedx</groupId>
+                        <artifactId>cyclonedx-maven-plugin</artifactId>
+                        <version>2.9.3</version>
+                        <executions>
+                            <execution>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>makeBom</goal>
+                                </goals>
+                                <configuration>
+                                    <projectType>application</projectType>
+                                    <outputFormat>json</outputFormat>
+                                    <includeProvidedScope>false</includeProvidedScope>
+                                    <skipAttach>true</skipAttach>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
             <!-- What only tests need; left out with -Dmaven.test.skip, which does not build the test helpers of core. -->
             <id>core-test-helpers</id>
             <activation>

@@ -1,0 +1,64 @@
+# The scripts do the work, so that each step can be repeated on any Debian.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ['v*']
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  DEBIAN_FRONTEND: noninteractive
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    container:
+      image: debian:12
+      # Tests mount volumes, make namespaces and use loop devices.
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
+      - uses: actions/checkout@v4
+        with:
+          # Earlier releases are built from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --system --add safe.directory '*'
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: '25'
+      - run: .ci/run
+
+  release:
+    if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 maven mmdebstrap python3 rpm unzip xz-utils
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --system --add safe.directory '*'
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: '25'
+      - run: packaging/release/make
+      - run: packaging/release/test
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: target/release
+          if-no-files-found: error

@@ -17,6 +17,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
@@ -181,7 +182,7 @@ final class FileArchiver {
         }
         if (offline && !elsewhere) {
             try {
-                staging.stageNow(ino);
+                staging.stageUnlessOnTape(ino);
             } catch (IOException e) {
                 return unavailable(ino, e);
             }
@@ -200,7 +201,11 @@ final class FileArchiver {
     Result unavailable(long ino, IOException why) throws FsException, IOException {
         if (why instanceof OnTapeException) {
             // tape is read only in the order of the queue of requests; the file is copied when it is online
-            staging.requestFromTape(ino);
+            try {
+                staging.requestDailyFromTape(ino);
+            } catch (DamagedObjectException e) {
+                return failed(ino, "it is offline, and " + Reason.of(e));
+            }
         }
         if (why instanceof ColdObjectException cold) {
             throw cold;

@@ -20,6 +20,7 @@ import org.scoutfs.host.HostClock;
 /** What all staging of one process on one mount shares. All threads. */
 public final class Staging {
     private static final int CHANGES_MAX = 3;
+    private static final IndexMark OWN_REQUEST = new IndexMark(IndexMark.Kind.STAGE, 0, TapeRequests.NO_PROGRAM);
 
     final Volume volume;
     final HostClock clock;
@@ -46,7 +47,7 @@ public final class Staging {
         this.stop = stop;
         this.space = new StageSpace(volume, clock);
         this.requested = ConcurrentHashMap.newKeySet();
-        this.tapeRequests = new TapeRequests();
+        this.tapeRequests = new TapeRequests(clock);
         this.small = new SmallStaging(this);
     }
 
@@ -101,7 +102,12 @@ public final class Staging {
      * @throws DamagedObjectException if it has given up the last such request
      */
     public void requestFromTape(long ino) throws IOException, FsException {
-        tapeRequests.request(indexes(), ino, new IndexMark(IndexMark.Kind.STAGE, 0, TapeRequests.NO_PROGRAM));
+        tapeRequests.request(indexes(), ino, OWN_REQUEST);
+    }
+
+    /** As {@link #requestFromTape}, but a request that was given up is repeated only once a day. */
+    public void requestDailyFromTape(long ino) throws IOException, FsException {
+        tapeRequests.requestDaily(indexes(), ino, OWN_REQUEST);
     }
 
     /**
@@ -112,15 +118,22 @@ public final class Staging {
      *     all the time
      */
     public void stageNow(long ino) throws IOException, FsException {
+        try {
+            stageUnlessOnTape(ino);
+        } catch (OnTapeException e) {
+            requestFromTape(ino);
+            throw e;
+        }
+    }
+
+    /** As {@link #stageNow}, and requests nothing. */
+    public void stageUnlessOnTape(long ino) throws IOException, FsException {
         StageJob job = new StageJob(this, ino, StageJob.WHOLE);
         for (int changes = 0; ; ) {
             try {
                 if (job.slice() != StageJob.Outcome.AGAIN) {
                     break;
                 }
-            } catch (OnTapeException e) {
-                requestFromTape(ino);
-                throw e;
             } catch (FsException e) {
                 if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > CHANGES_MAX) {
                     throw e;

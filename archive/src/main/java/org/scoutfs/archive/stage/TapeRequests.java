@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -13,6 +15,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.host.HostClock;
 
 /**
  * Asks for files that are on tape. Only one agent has the drives, so the way to it is the queue of stage requests, from
@@ -29,6 +32,17 @@ final class TapeRequests {
     /** A failure mark counts only for these: another may be of long ago. */
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
+    /** The same for {@link #requestDaily}, since {@link #dayNanos}. */
+    private final Set<Long> askedToday = ConcurrentHashMap.newKeySet();
+
+    private final HostClock clock;
+    private volatile long dayNanos;
+
+    TapeRequests(HostClock clock) {
+        this.clock = clock;
+        this.dayNanos = clock.nanoTime();
+    }
+
     /**
      * Puts a file into the queue unless it is there.
      *
@@ -36,13 +50,33 @@ final class TapeRequests {
      * @throws DamagedObjectException if the last request for it was given up; the next call asks again
      */
     boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+        return request(indexes, ino, mark, asked, asked::remove);
+    }
+
+    /**
+     * For a caller that tries again for ever. Each request for a lost file loads its damaged cartridge, and changes the
+     * file's marks, so that the catalog goes to tape.
+     *
+     * @throws DamagedObjectException if its request of that day was given up, and there has been no other since
+     */
+    void requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+        if (clock.nanoTime() - dayNanos >= TimeUnit.DAYS.toNanos(1)) {
+            dayNanos = clock.nanoTime();
+            askedToday.clear();
+        }
+        request(indexes, ino, mark, askedToday, askedToday::contains);
+    }
+
+    private static boolean request(
+            @Nullable VolumeIndexes indexes, long ino, IndexMark mark, Set<Long> asked, LongPredicate failureCounts)
+            throws FsException, IOException {
         if (indexes == null) {
             throw new FsException(Errno.EOPNOTSUPP, "files come from tape only into a volume of format version 2");
         }
         for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));
-            if (marks.isEmpty() && failure != null && isOfStaging(failure) && asked.remove(ino)) {
+            if (marks.isEmpty() && failure != null && isOfStaging(failure) && failureCounts.test(ino)) {
                 throw new DamagedObjectException(
                         "the agent with the tape drives has given it up, and its log says more: " + failure.text());
             }

@@ -52,7 +52,7 @@ final class AgentStart {
         while (true) {
             List<ArchiveStore> stores = needsAll
                     ? names.open(host)
-                    : names.openAvailable(
+                    : names.openAvailableToAgent(
                             host, problem -> log.problem(problem + "; nothing is released until it is back"));
             boolean all = stores.size() == names.names().size();
             Agent running = maker.make(stores, all);
@@ -86,7 +86,7 @@ final class AgentStart {
 
     private int available() {
         try {
-            List<ArchiveStore> stores = names.openAvailable(host, _ -> {});
+            List<ArchiveStore> stores = names.openAvailableToAgent(host, _ -> {});
             stores.forEach(ArchiveStore::close);
             return stores.size();
         } catch (FsException e) {

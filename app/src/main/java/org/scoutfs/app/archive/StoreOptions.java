@@ -89,10 +89,24 @@ public final class StoreOptions {
      * @param problems gets a sentence for each other one
      */
     List<ArchiveStore> openAvailable(Host host, Consumer<String> problems) throws FsException {
+        return openAvailable(host, problems, false);
+    }
+
+    /** As {@link #openAvailable(Host, Consumer)}. An agent also needs the settings of a tape store. */
+    List<ArchiveStore> openAvailableToAgent(Host host, Consumer<String> problems) throws FsException {
+        return openAvailable(host, problems, true);
+    }
+
+    private List<ArchiveStore> openAvailable(Host host, Consumer<String> problems, boolean needsSettings)
+            throws FsException {
         List<ArchiveStore> opened = new ArrayList<>();
         for (int i = 0; i < names().size(); i++) {
             try {
-                opened.add(open(stores.get(i), host));
+                ArchiveStore store = open(stores.get(i), host);
+                if (needsSettings && store.isTape()) {
+                    requireSettings(store);
+                }
+                opened.add(store);
             } catch (FsException e) {
                 if (opened.isEmpty() && i == stores.size() - 1) {
                     throw e;
@@ -112,6 +126,15 @@ public final class StoreOptions {
                     ? Errno.EACCES
                     : e.getCause() instanceof ObjectException ? Errno.EIO : Errno.ENOENT;
             throw new FsException(errno, Reason.of(e), e);
+        }
+    }
+
+    private static void requireSettings(ArchiveStore store) throws FsException {
+        try {
+            store.tape().settings();
+        } catch (IOException e) {
+            store.close();
+            throw new FsException(Errno.EIO, Reason.of(e), e);
         }
     }
 

@@ -27,6 +27,7 @@ public final class Agent {
     private final Opener opener;
     private final TapeAccess tape;
     private final StopSignal signal;
+    private @Nullable Libraries lastLibraries;
 
     /** Opens the volume of a path. */
     @FunctionalInterface
@@ -61,7 +62,8 @@ public final class Agent {
      *
      * @return whether all was done
      * @throws FsException if the volume cannot be opened at the beginning, or is that of another store
-     * @throws IOException if one of its threads has died, or with the option once if a store is down
+     * @throws IOException if the settings of a tape store cannot be read at the beginning, if one of its threads has
+     *     died, or with the option once if a store is down
      */
     public boolean run() throws FsException, IOException, InterruptedException {
         boolean complete = session(open());
@@ -104,9 +106,15 @@ public final class Agent {
         }
     }
 
+    /** Settings are read once: a store that is down when the mount comes back must not end the agent. */
+    private Libraries libraries() throws IOException {
+        lastLibraries = lastLibraries == null ? new Libraries(stores, tape, host, log::info) : lastLibraries.reopened();
+        return lastLibraries;
+    }
+
     private boolean session(Volume volume) throws IOException, InterruptedException {
         try (volume;
-                Libraries libraries = new Libraries(stores, tape, host, log::info);
+                Libraries libraries = libraries();
                 AgentSession session = new AgentSession(volume, stores, libraries, options, host, log, signal)) {
             return session.run();
         } catch (FsException e) {

@@ -115,7 +115,7 @@ final class AgentSession implements AutoCloseable {
                 if (stageOnly) {
                     reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
                 } else {
-                    add(store, staging, host);
+                    add(store, staging, libraries, host);
                 }
             }
             this.recalls = new RecallWork(
@@ -149,7 +149,7 @@ final class AgentSession implements AutoCloseable {
         return false;
     }
 
-    private void add(ArchiveStore store, Staging staging, Host host) {
+    private void add(ArchiveStore store, Staging staging, Libraries libraries, Host host) {
         History history = new History(volume, store, host);
         CopyOptions copying = new CopyOptions(options.settleSeconds(), options.once(), options.copies());
         Archiver archiver = new Archiver(
@@ -159,6 +159,9 @@ final class AgentSession implements AutoCloseable {
         if (store.isTape()) {
             tape.add(work, catalog, host);
         }
+        works.stream()
+                .filter(other -> libraries.areShared(other.store(), store))
+                .forEach(work::sharesDrivesWith);
         works.add(work);
         catalogs.add(catalog);
         reports.add(new StoreReport(
@@ -438,8 +441,12 @@ final class AgentSession implements AutoCloseable {
     private boolean archiveOnce(StoreWork work, CatalogWork catalog)
             throws FsException, IOException, InterruptedException {
         if (!work.become()) {
+            ArchiveStore locked = work.lockedStore();
+            String shared = locked.id() == work.store().id()
+                    ? ""
+                    : ", which shares its drives with " + work.store().location();
             throw new IOException(
-                    "another agent archives into " + work.store().location() + "; stop it, or use --stage-only");
+                    "another agent archives into " + locked.location() + shared + "; stop it, or use --stage-only");
         }
         boolean complete = awaitIndex(work.history());
         if (work.store().isTape() && options.catalogMs() > 0) {

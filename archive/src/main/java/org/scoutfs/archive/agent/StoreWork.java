@@ -1,6 +1,8 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,15 @@ final class StoreWork implements AutoCloseable {
     private final Archiver archiver;
     private final HostClock clock;
     private final AgentLog log;
+
+    /** Of the stores before this one that are in the same tape library. */
+    private final List<StoreWork> sharers = new ArrayList<>();
+
     private volatile ObjectStorage.@Nullable Held lock;
+
+    /** Whether another process had the lock at the last attempt. */
+    private boolean lockedOut;
+
     private final AtomicLong term = new AtomicLong();
     private volatile boolean failing;
     private long notBeforeNanos;
@@ -66,6 +76,19 @@ final class StoreWork implements AutoCloseable {
         return archiver;
     }
 
+    /**
+     * Only one process can open the drives. So it leaves its lock to a process that has the lock of the other store:
+     * with a lock each, one of the two could never write.
+     */
+    void sharesDrivesWith(StoreWork earlier) {
+        sharers.add(earlier);
+    }
+
+    /** The store whose lock has kept this agent from being the one. */
+    ArchiveStore lockedStore() {
+        return sharers.stream().filter(other -> other.lockedOut).findFirst().orElse(this).store;
+    }
+
     /** Whether this agent is the one that archives into the store. Any thread. */
     boolean isHeld() {
         ObjectStorage.Held held = lock;
@@ -90,12 +113,17 @@ final class StoreWork implements AutoCloseable {
             giveUpLock();
         }
         if (lock == null) {
+            lockedOut = false;
+            if (sharers.stream().anyMatch(other -> other.lockedOut)) {
+                return false;
+            }
             // the agent of a former volume must not keep that of the present one from the lock
             if (failing) {
                 store.checkOwner();
             }
             lock = store.tryLock();
             if (lock == null) {
+                lockedOut = true;
                 return false;
             }
             log.info("this agent archives and releases");

@@ -50,6 +50,26 @@ public final class Libraries implements AutoCloseable {
         }
     }
 
+    private Libraries(Libraries earlier) {
+        this.access = earlier.access;
+        this.host = earlier.host;
+        this.log = earlier.log;
+        settings.putAll(earlier.settings);
+        elsewhere.putAll(earlier.elsewhere);
+    }
+
+    /** New ones with the same settings, after these were closed. No store is asked. */
+    public Libraries reopened() {
+        return new Libraries(this);
+    }
+
+    /** Whether this process drives one library for both. */
+    public boolean areShared(ArchiveStore one, ArchiveStore other) {
+        return has(one)
+                && has(other)
+                && settings(one).library().equals(settings(other).library());
+    }
+
     /** Whether the drives of a store are on this host. */
     public boolean has(ArchiveStore store) {
         return settings.containsKey(store.id());

@@ -234,9 +234,13 @@ public final class TapeFixture {
     }
 
     public Agent agent(int node, boolean once) throws IOException {
+        return agent(node, once, _ -> volume(node));
+    }
+
+    private Agent agent(int node, boolean once, Agent.Opener opener) throws IOException {
         AgentOptions options = new AgentOptions(
                 "/volume", new ReleasePolicy(-1, 101, 101, 0), false, once, false, 1, 2, 5000, 1000, 60_000, 0);
-        return new Agent(stores(), options, nodes.get(node).host, log, _ -> volume(node), access(node));
+        return new Agent(stores(), options, nodes.get(node).host, log, opener, access(node));
     }
 
     /** As {@code archive run --once}. */
@@ -246,7 +250,11 @@ public final class TapeFixture {
     }
 
     public void start(int node) throws IOException {
-        Agent agent = agent(node, false);
+        start(node, _ -> volume(node));
+    }
+
+    public void start(int node, Agent.Opener opener) throws IOException {
+        Agent agent = agent(node, false, opener);
         agents.put(agent, new FutureTask<>(agent::run));
         nodes.get(node).host.threads().platform("agent", agents.get(agent));
     }

@@ -5,19 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.tape.TapeFixture.MIB;
 import static org.scoutfs.archive.tape.TapeFixture.SMALL;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.sim.Timing;
 
@@ -153,6 +162,78 @@ class TapeStoreTest {
         site.cartridges
                 .get(piece.address().barcode())
                 .damage(piece.archive().position() + (piece.address().offset() + offset) / (64 << 10));
+    }
+
+    @Test
+    void aLostFileThatAnotherStoreLacksIsReadOnlyOnceADay() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 40 * MIB, SMALL);
+            long ino = site.create("f", MIB);
+            site.archive();
+            site.release(List.of(ino));
+            damage(site, ino, 0, MIB / 2);
+            site.addDirectoryStore("disk");
+
+            site.start(0);
+            site.await("the request fails", () -> site.lines.toString().contains("has given it up"));
+            site.pause(900);
+            assertThat(site.lines.toString()).containsOnlyOnce("the request for it fails");
+            assertThat(site.library.drive(0).cartridge()).as("the idle drive").isNull();
+        });
+    }
+
+    @Test
+    void storesInOneLibraryAreNotSplitBetweenTwoProcesses() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            site.addStore("B", 1, 20 * MIB, SMALL);
+            long ino = site.create("f", 100);
+            try (var _ = site.stores().getFirst().tryLock()) {
+                assertThatThrownBy(site::archive).hasMessageContaining("which shares its drives with");
+                site.start(0);
+                site.pause(20);
+                assertThat(site.stores().getLast().isLocked()).isFalse();
+            }
+            site.await("both copies", () -> site.copies(ino) == 2);
+        });
+    }
+
+    @Test
+    void theAgentOutlivesItsMountWhileTheSettingsCannotBeRead() throws Exception {
+        TapeFixture site = site(1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            long ino = site.create("f", 100);
+            site.archive();
+            site.release(List.of(ino));
+            AtomicInteger mounts = new AtomicInteger();
+            site.start(0, _ -> mountedWhile(site.volume(0), mounts, mounts.get()));
+            site.pause(10);
+
+            Files.delete(site.places.getFirst().resolve(TapeSettings.NAME));
+            mounts.incrementAndGet();
+            site.await("the mount is back", () -> site.lines.toString().contains("is back"));
+            site.assertRight(List.of(ino));
+        });
+    }
+
+    private static Volume mountedWhile(Volume volume, AtomicInteger mounts, int mount) {
+        InvocationHandler handler = (_, method, arguments) -> {
+            if (mounts.get() != mount && method.getName().equals("isAlive")) {
+                return false;
+            }
+            if (mounts.get() != mount && method.getName().equals("waiting")) {
+                throw new FsException(Errno.EIO, "the mount has ended");
+            }
+            try {
+                return method.invoke(volume, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Volume) Proxy.newProxyInstance(Volume.class.getClassLoader(), new Class<?>[] {Volume.class}, handler);
     }
 
     @Test

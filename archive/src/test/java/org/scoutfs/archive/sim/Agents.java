@@ -103,7 +103,14 @@ final class Agents {
                     one.agent.run();
                 }
             } finally {
-                world.require(one.stopped || process.isKilled(), "an agent has ended by itself: %s", process.said());
+                // reading the settings of a tape store is part of opening it
+                boolean notOpened = world.tape != null
+                        && process.hasMetFault
+                        && process.said().isEmpty();
+                world.require(
+                        one.stopped || process.isKilled() || notOpened,
+                        "an agent has ended by itself: %s",
+                        process.said());
                 world.require(!process.said().contains(" has died"), "%s", process.said());
             }
         });

@@ -171,6 +171,7 @@ final class Commands {
                     int durable = world.history.uncertain().first();
                     Agent agent = new Agent(stores, options, process.host(), process.log, _ -> volume, process.tape());
                     process.onKill(agent::stop);
+                    long start = world.nanos.getAsLong();
                     try {
                         if (agent.run() && !dryRun) {
                             for (SimulatedStore store : world.stores) {
@@ -179,7 +180,8 @@ final class Commands {
                         }
                         world.count(dryRun ? Event.DRY_RUN : Event.AGENT_RUN_ONCE);
                     } catch (IOException e) {
-                        if (!e.getMessage().startsWith("another agent archives")) {
+                        boolean needsPerson = world.tape != null && world.tape.needsPerson(e, start);
+                        if (!e.getMessage().startsWith("another agent archives") && !needsPerson) {
                             throw e;
                         }
                     }

@@ -78,11 +78,11 @@ final class TapeFaults {
 
     /** Frees all cartridges, or makes one stick: mostly one in a drive. */
     private void jam() {
-        room.cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+        room.stick(null);
         SimulatedCartridge loaded = world.any(room.drives).cartridge();
         if (!world.oneIn(3)) {
             SimulatedCartridge stuck = loaded != null && world.oneIn(2) ? loaded : anyCartridge();
-            stuck.setStuck(true);
+            room.stick(stuck);
             room.interruptions++;
             world.count(Event.CARTRIDGE_STUCK);
             world.note(stuck.barcode());

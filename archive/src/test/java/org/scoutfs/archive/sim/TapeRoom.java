@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.NoCartridgeException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.TestHost;
 import org.scoutfs.tape.cartridge.Cartridge;
@@ -59,6 +60,9 @@ final class TapeRoom {
     /** Faults and ends of writers: each may have files written again. */
     int interruptions;
 
+    /** When a cartridge was stuck last; the future while one is. */
+    private long stuckNanos = Long.MIN_VALUE;
+
     private final World world;
     private final Host host;
     private final Set<TapeFeature> features;
@@ -97,7 +101,24 @@ final class TapeRoom {
     void endFaults() {
         failAfter(0, null);
         library.failAfter(0, null);
-        cartridges.values().forEach(cartridge -> cartridge.setStuck(false));
+        stick(null);
+    }
+
+    /** Frees all others. */
+    void stick(@Nullable SimulatedCartridge stuck) {
+        cartridges.values().forEach(cartridge -> cartridge.setStuck(cartridge.equals(stuck)));
+        stuckNanos = stuck != null ? Long.MAX_VALUE : Math.min(stuckNanos, world.nanos.getAsLong());
+    }
+
+    /** Whether a command that began then has failed to write for a reason that only a person can remove. */
+    boolean needsPerson(IOException failure, long startNanos) {
+        if (!failure.getMessage().startsWith("cannot write to the tapes")) {
+            return false;
+        }
+        boolean mayBeAbsent = !hasRobot() || has(TapeFeature.SHELF) || has(TapeFeature.LOSSES) || has(TapeFeature.JOBS);
+        return stuckNanos >= startNanos
+                || failure.getCause() instanceof NoCartridgeException
+                        && (mayBeAbsent || failure.getMessage().contains("label more with"));
     }
 
     /** One tape store, two in this library, or one before or behind a bucket. */

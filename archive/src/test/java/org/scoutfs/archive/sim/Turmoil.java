@@ -136,7 +136,10 @@ final class Turmoil {
         // it may not have begun the store's history yet
         life.advance(SECONDS.toNanos(1));
         life.agents.stop(machine);
-        if (held.isEmpty() || !life.advanceUntil(SECONDS.toNanos(10), agent::isEnded) || agent.hasMetFault) {
+        if (held.isEmpty()
+                || !life.advanceUntil(SECONDS.toNanos(10), agent::isEnded)
+                || agent.hasMetFault
+                || agent.isKilled()) {
             return;
         }
         for (SimulatedStore store : held) {

@@ -74,7 +74,7 @@ final class RunningJob {
         } catch (IOException | InterruptedException e) {
             return Reason.of(e);
         } catch (UncheckedIOException e) {
-            return Reason.of(e.getCause());
+            return Reason.of(Objects.requireNonNullElse(e.getCause(), e));
         } catch (IllegalArgumentException e) {
             return "the job is refused: " + e.getMessage();
         } catch (RuntimeException e) {

@@ -444,7 +444,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 5 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 5, use a newer scoutfs");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 6 anything\n");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 6, use a newer scoutfs");
     }
 }

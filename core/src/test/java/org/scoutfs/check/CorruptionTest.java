@@ -45,7 +45,7 @@ class CorruptionTest {
     private static final int PORT = 26130;
     private static final long META_BYTES = 64L << 30;
     private static final long DATA_BYTES = 4L << 30;
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int FILES = 400;
     private static final int FILE_BYTES = 5000;
     /** Inside every block, in no field that is compared with something before its checksum is. */

@@ -149,6 +149,8 @@ class FuzzTest {
                 SECONDS > 0 ? "-max_total_time=" + SECONDS : "-runs=" + targets.getFirst().group.runs,
                 "-max_len=4096",
                 "-timeout=120",
+                // The peak that it reads includes that of this JVM, which has started it. The heap is the limit.
+                "-rss_limit_mb=0",
                 // It would read the corpus again every second, and a seed would not repeat a run.
                 "-reload=0",
                 corpus.toString());

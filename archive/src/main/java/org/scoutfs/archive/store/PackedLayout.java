@@ -121,13 +121,13 @@ final class PackedLayout implements Layout {
     private final class Target implements ObjectTarget {
         private final String name;
         private final ObjectStorage.Upload upload;
-        private final boolean copiesTable;
+        private final boolean large;
         private long written;
 
-        Target(String name, ObjectStorage.Upload upload, boolean copiesTable) {
+        Target(String name, ObjectStorage.Upload upload, boolean large) {
             this.name = name;
             this.upload = upload;
-            this.copiesTable = copiesTable;
+            this.large = large;
         }
 
         @Override
@@ -145,7 +145,8 @@ final class PackedLayout implements Layout {
         @Override
         public Place finish(ObjectName object, byte[] table) throws IOException {
             upload.finish();
-            if (copiesTable) {
+            // once it is cold, a small object too can only be compared by the server's checksum
+            if (large || !upload.checksum().isEmpty()) {
                 new TableCopy(written, upload.checksum(), table).write(storage, name);
             }
             return new Place(object, new Place.Part(name, 0, written));

@@ -13,7 +13,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * What is known of a pack or a large object without reading it: {@code tables/NAME}, which is never cold. A line
+ * What is known of a pack or an object without reading it: {@code tables/NAME}, which is never cold. A line
  * {@code scoutfs-table 1 BYTES CHECKSUM}, then the index or the table with which the object ends. Objects of earlier
  * releases have none.
  *

@@ -76,6 +76,18 @@ class SafeReleaseTest {
         assertThat(release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
     }
 
+    @Test
+    void aSmallFileThatWasRepairedIsComparedWhenItIsCold() throws Exception {
+        long ino = archived(5000);
+        flipABit(ino);
+        f.verifier(store, List.of(store), true).verify(ino);
+        assertThat(f.record(ino).place().in().isInPack()).isFalse();
+
+        flipABit(ino);
+        bucket.cold = _ -> true;
+        assertThat(release(ino)).isEqualTo(Releaser.Outcome.REFUSED);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {5000, 5_000_000})
     void aColdCopyIsNeitherReadNorRestored(int size) throws Exception {

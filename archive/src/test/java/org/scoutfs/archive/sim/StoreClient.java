@@ -130,7 +130,7 @@ final class StoreClient implements ObjectStorage {
 
             @Override
             public String checksum() {
-                return StoreClient.checksum(bytes.toByteArray());
+                return store.coldAfterSeconds < 0 ? "" : StoreClient.checksum(bytes.toByteArray());
             }
 
             @Override

@@ -193,7 +193,7 @@ public final class Rebuild {
 
     private void scan(WarmPlace place, Cartridge cartridge) throws IOException {
         // of a store in use it is not known any more whether it was full
-        CartridgeRecord read = CartridgeScan.run(place.data, cartridge, place.isInUse(), watch);
+        CartridgeRecord read = UnseenCartridge.scan(place.data, cartridge, place.isInUse(), watch);
         watch.line("read %s: %s, %s%s"
                 .formatted(
                         read.barcode(),

@@ -87,10 +87,27 @@ public record Label(String store, String barcode, long labelling, int blockBytes
         return Arrays.copyOf(member, blockBytes);
     }
 
+    /**
+     * Of a label of any version; empty if the block is none. It only names the cartridge: its user checks the label.
+     */
+    public static String barcodeIn(MemorySegment block) {
+        Line line = firstLine(block);
+        try {
+            String barcode = line.is(WORD) ? line.text("barcode") : "";
+            return PRINTABLE.matcher(barcode).matches() ? barcode : "";
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
+    }
+
+    private static Line firstLine(MemorySegment block) {
+        String text = Tar.firstText(block, NAME);
+        return new Line(text == null ? "" : text.lines().findFirst().orElse(""));
+    }
+
     /** Null if the block is no label. */
     static @Nullable Label parse(MemorySegment block) throws RefusedException {
-        String text = Tar.firstText(block, NAME);
-        Line line = new Line(text == null ? "" : text.lines().findFirst().orElse(""));
+        Line line = firstLine(block);
         if (!line.is(WORD)) {
             return null;
         }

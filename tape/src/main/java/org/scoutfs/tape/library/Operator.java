@@ -2,11 +2,13 @@ package org.scoutfs.tape.library;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
@@ -144,7 +146,7 @@ final class Operator implements Loader {
         try {
             drive.awaitReady(Duration.ZERO, cancel);
             unread |= bay.device().takeDisturbed();
-            publish(bay, true, unread ? LabelledBarcode.read(drive) : bay.barcode);
+            publish(bay, true, unread ? readBarcode(drive) : bay.barcode);
             unread = false;
         } catch (TapeException e) {
             switch (e.kind()) {
@@ -160,6 +162,14 @@ final class Operator implements Loader {
                 default -> throw e;
             }
         }
+    }
+
+    private static String readBarcode(Drive drive) throws IOException {
+        drive.useVariableBlocks();
+        MemorySegment block = MemorySegment.ofArray(
+                new byte[Math.min(Label.MAX_BLOCK_BYTES, drive.blockLimits().maxBytes())]);
+        drive.rewind();
+        return Label.barcodeIn(block.asSlice(0, drive.read(block)));
     }
 
     private void publish(Bay bay, boolean full, String barcode) {

@@ -19,11 +19,11 @@ import org.scoutfs.tape.cartridge.TapeFile;
  * Records the archives of a cartridge that a store does not know. Its record is {@link State#UNSEEN} until the end of
  * data was reached, so nothing writes on it or erases it, and the next scan goes on behind the last recorded archive.
  */
-final class CartridgeScan {
-    private CartridgeScan() {}
+final class UnseenCartridge {
+    private UnseenCartridge() {}
 
     /** @param closed whether it is to take no more archives, unless it is empty */
-    static CartridgeRecord run(TapeData data, Cartridge cartridge, boolean closed, Rebuild.Watch watch)
+    static CartridgeRecord scan(TapeData data, Cartridge cartridge, boolean closed, Rebuild.Watch watch)
             throws IOException {
         Label label = cartridge.label();
         CartridgeRecord before = data.cartridges().get(label.barcode());

@@ -2,6 +2,7 @@ package org.scoutfs.archive.rebuild;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -104,6 +105,7 @@ public final class CatalogOnTape {
         Label first = writer.cartridge();
         CopyNote before = noteOf(first);
         WallTime now = host.clock().wallTime();
+        long stamp = reserveStamp(now.seconds());
         for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
             if (stop.getAsBoolean()) {
                 throw new SourceException(new InterruptedIOException("the process is ending"));
@@ -116,8 +118,6 @@ public final class CatalogOnTape {
                 return false;
             }
         }
-        CopyNote previous = CopyNote.read(storage, CopyNote.LATEST);
-        long stamp = Math.max(now.seconds(), previous == null ? 0 : previous.stamp() + 1);
         String directory = CopyFile.directory(stamp, host.random().nextLong());
         for (CopyFile file : CopyFile.values()) {
             ObjectContents contents = new ObjectContents(storage, file.in(directory), contents(file, state));
@@ -134,6 +134,20 @@ public final class CatalogOnTape {
         note.write(storage, CopyNote.nameOf(last));
         note.write(storage, CopyNote.LATEST);
         return true;
+    }
+
+    /**
+     * A copy may reach the tape and never get its note. If the clock was ahead then, a rebuild would take it for newer
+     * than all that follow.
+     */
+    private long reserveStamp(long nowSeconds) throws IOException {
+        long stamp = nowSeconds;
+        for (String name : List.of(CopyNote.LATEST, CopyNote.BEGUN)) {
+            CopyNote previous = CopyNote.read(storage, name);
+            stamp = Math.max(stamp, previous == null ? 0 : previous.stamp() + 1);
+        }
+        CopyNote.ofStamp(stamp).write(storage, CopyNote.BEGUN);
+        return stamp;
     }
 
     private StateObjects latest(Catalog catalog) throws SourceException {

@@ -21,6 +21,14 @@ import org.scoutfs.tape.cartridge.Label;
 record CopyNote(long stamp, long seq, long stateSeconds, String barcode, long labelling, Set<String> segments) {
     static final String LATEST = "tape/catalog";
 
+    /** Of the last copy that was begun. Only its stamp counts. */
+    static final String BEGUN = "tape/catalog-begun";
+
+    /** It names no cartridge. */
+    static CopyNote ofStamp(long stamp) {
+        return new CopyNote(stamp, 0, 0, "", 0, Set.of());
+    }
+
     /** Of the last copy on a cartridge. */
     static String nameOf(Label label) {
         return "tape/catalogs/" + label.barcode();

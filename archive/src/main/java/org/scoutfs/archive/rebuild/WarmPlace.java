@@ -111,7 +111,7 @@ public final class WarmPlace {
             take(listed);
         }
         // it names no cartridge, so the next agent writes a copy; but one that is newer whatever its clock says
-        new CopyNote(CopyFile.stampOf(copy.directory()), 0, 0, "", 0, Set.of()).write(storage, CopyNote.LATEST);
+        CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
         int next = latest == null ? 0 : latest.number() + 1;
         List<Integer> begins =
                 copy.begins().stream().filter(begin -> begin < next).toList();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.scoutfs.archive.rebuild.FromTape;
 import org.scoutfs.archive.rebuild.Rebuild;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.host.DriftingClock;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedLibrary;
 import org.scoutfs.tape.sim.Timing;
@@ -168,6 +170,30 @@ class RebuildTest {
             assertThat(states()).isEqualTo(used);
             site.start(0);
             site.assertRight(List.of(early, late));
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void aCopyOfAClockThatWasAheadHidesNoLaterOne() throws Exception {
+        run(1, () -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            site.archive();
+            ObjectStorage place = site.stores().getFirst().storage();
+            byte[] note = place.get("tape/catalog");
+            DriftingClock ahead = new DriftingClock(site.cluster.simulation.clock(), site.host.threads());
+            ahead.drift(1, TimeUnit.DAYS.toNanos(400));
+            site.create("first", 10);
+            site.archive(site.nodes.getFirst().host.by(ahead));
+            // as if the agent was killed right after the filemark
+            place.put("tape/catalog", note);
+
+            site.create("second", 10);
+            site.archive();
+            CatalogState latest = states().getLast();
+            losePlaces();
+            rebuild();
+            assertThat(states()).endsWith(latest);
         });
     }
 

@@ -95,6 +95,9 @@ public final class TapeFixture {
     /** Of the stores that were made, in that order. */
     public final List<Path> places = new ArrayList<>();
 
+    /** For the agents that are started from now on. */
+    public boolean stageOnly;
+
     private final Path directory;
     private final Map<Agent, FutureTask<Boolean>> agents = new LinkedHashMap<>();
     private final Map<Long, byte[]> contents = new HashMap<>();
@@ -234,19 +237,23 @@ public final class TapeFixture {
     }
 
     public Agent agent(int node, boolean once) throws IOException {
-        return agent(node, once, _ -> volume(node));
+        return agent(node, once, _ -> volume(node), nodes.get(node).host);
     }
 
-    private Agent agent(int node, boolean once, Agent.Opener opener) throws IOException {
+    private Agent agent(int node, boolean once, Agent.Opener opener, Host on) throws IOException {
         AgentOptions options = new AgentOptions(
-                "/volume", new ReleasePolicy(-1, 101, 101, 0), false, once, false, 1, 2, 5000, 1000, 60_000, 0);
-        return new Agent(stores(), options, nodes.get(node).host, log, opener, access(node));
+                "/volume", new ReleasePolicy(-1, 101, 101, 0), stageOnly, once, false, 1, 2, 5000, 1000, 60_000, 0);
+        return new Agent(stores(), options, on, log, opener, access(node));
     }
 
     /** As {@code archive run --once}. */
     public void archive() throws Exception {
+        archive(host);
+    }
+
+    public void archive(Host on) throws Exception {
         volume.sync();
-        assertThat(agent(0, true).run()).as("%s", lines).isTrue();
+        assertThat(agent(0, true, _ -> volume(0), on).run()).as("%s", lines).isTrue();
     }
 
     public void start(int node) throws IOException {
@@ -254,7 +261,7 @@ public final class TapeFixture {
     }
 
     public void start(int node, Agent.Opener opener) throws IOException {
-        Agent agent = agent(node, false, opener);
+        Agent agent = agent(node, false, opener, nodes.get(node).host);
         agents.put(agent, new FutureTask<>(agent::run));
         nodes.get(node).host.threads().platform("agent", agents.get(agent));
     }

@@ -208,7 +208,12 @@ final class TapeWork {
             boolean busy = false;
             try {
                 busy = recalls.poll();
-                if (order.size() == 0 && !busy && writers.stream().noneMatch(this::mayWrite)) {
+                // A file that waits for a cartridge leaves the order now and then, and comes again. A library that was
+                // closed meanwhile would never get to eject for the operator.
+                if (order.size() == 0
+                        && !busy
+                        && writers.stream().noneMatch(this::mayWrite)
+                        && !libraries.wantCartridge()) {
                     libraries.release();
                 }
             } catch (IOException | FsException e) {

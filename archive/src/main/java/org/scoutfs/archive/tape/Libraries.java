@@ -150,6 +150,17 @@ public final class Libraries implements AutoCloseable {
         }
     }
 
+    /** Whether an absent cartridge was asked for within the last minute. Opens no library. */
+    public boolean wantCartridge() {
+        lock.lock();
+        try {
+            return open.values().stream()
+                    .anyMatch(library -> !library.state().wanted().isEmpty());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Leaves the devices to other processes, until they are asked for again. Mounts in use fail. */
     public void release() {
         lock.lock();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.tape.cartridge.Label;
@@ -131,6 +132,30 @@ class RecallOrderTest {
             }
         }
         return site.host.clock().nanoTime() - start;
+    }
+
+    /** A library that is opened anew forgets how long its drive was idle, and never ejects for an operator. */
+    @Test
+    void anAgentThatOnlyStagesKeepsTheLibraryWhileItWantsACartridge() throws Exception {
+        TapeFixture site = new TapeFixture(directory, Timing.NONE, 1);
+        site.run(() -> {
+            site.addStore("A", 1, 20 << 20, TapeFixture.SMALL);
+            site.addDirectoryStore("D");
+            long ino = site.create("f", 100);
+            site.archive();
+            site.release(List.of(ino));
+            ArchiveStore other = site.stores().getLast();
+            other.storage()
+                    .delete(List.of(
+                            ArchiveRecord.of(site.facts(ino), other).place().object()));
+            assertThat(site.library.remove(site.cartridges.get("A0"))).isTrue();
+
+            site.request(List.of(ino));
+            site.stageOnly = true;
+            site.start(0);
+            site.pause(150);
+            assertThat(site.lines.toString()).containsOnlyOnce("cartridge A0 is wanted");
+        });
     }
 
     /** One drive, and requests that keep it busy for more than an hour. */

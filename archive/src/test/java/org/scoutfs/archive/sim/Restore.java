@@ -131,6 +131,9 @@ final class Restore {
     }
 
     private void readAll(VolumeLife life, KnownTree tree, boolean readOnly) {
+        if (world.tape != null) {
+            world.tape.endFaults();
+        }
         Machine machine = life.machines.getFirst();
         ProcessLife agent = machine.process(ProcessLife.Role.AGENT);
         agent.readOnly = readOnly;

@@ -1,11 +1,13 @@
 package org.scoutfs.archive.sim;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.tape.cartridge.Member;
@@ -33,6 +35,7 @@ final class TapeCalm {
         if (world.has(Feature.WISHES)) {
             new SettledWishes(world, life, calm).run();
         }
+        repairCatalogs();
         calm.awaitArchived();
         if (world.damaged && room.hasRobot() && room.has(TapeFeature.JOBS)) {
             for (TapeStore store : room.tapeStores()) {
@@ -61,6 +64,16 @@ final class TapeCalm {
         life.operator.errs = false;
         first.processes.forEach(process -> process.killAfterSteps(Long.MAX_VALUE));
         calm.endFaults();
+    }
+
+    /** An agent notices a damaged segment only if it happens to read it. */
+    private void repairCatalogs() throws IOException {
+        for (SimulatedStore store : world.stores) {
+            CatalogState latest = store.catalog().latest();
+            if (latest != null && store.wasDamaged(latest)) {
+                life.await(life.commands.verify(store, true, _ -> {}));
+            }
+        }
     }
 
     /** A new agent writes what is new once, and nothing else. */

@@ -45,7 +45,7 @@ class TapeMistakesTest {
                                 "hasPassed",
                                 Edit.TRUE),
                         "all files are in|its users ask for|lacks",
-                        19),
+                        1),
                 Arguments.of(
                         new Mistake(
                                 "repack takes needed copies for dead",
@@ -53,7 +53,7 @@ class TapeMistakesTest {
                                 "contains",
                                 Edit.TRUE),
                         "is gone|cannot be read|damaged copy|all files are in",
-                        2));
+                        4));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -63,12 +63,14 @@ final class TapeOperator {
     }
 
     private void work() throws Exception {
+        // a store may have been lost since it asked
+        room.exhausted.retainAll(world.stores);
         for (TapeStore store : List.copyOf(room.exhausted)) {
             label(store);
         }
         for (String barcode : List.copyOf(room.asked)) {
             SimulatedCartridge cartridge = room.cartridges.get(barcode);
-            if (cartridge == null) {
+            if (cartridge == null || room.isGone(barcode) && isUnseen(barcode)) {
                 giveUp(barcode);
             } else if (room.hasRobot()) {
                 room.asked.remove(barcode);
@@ -154,6 +156,12 @@ final class TapeOperator {
             world.count(event);
             command = TapeCommands.start(world, life, store, kind, arguments);
         }
+    }
+
+    private boolean isUnseen(String barcode) throws IOException {
+        TapeStore store = room.owner(barcode);
+        CartridgeRecord record = store == null ? null : store.record(barcode);
+        return record != null && record.state() == CartridgeRecord.State.UNSEEN;
     }
 
     private void giveUp(String barcode) throws IOException {

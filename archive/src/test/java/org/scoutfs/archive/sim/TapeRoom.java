@@ -38,6 +38,7 @@ final class TapeRoom {
     private static final int SLOTS = 150;
 
     private static final Pattern ASKED = Pattern.compile("cartridge (\\w+) is wanted|; insert ([A-Z]\\w+)");
+    private static final Pattern UNSEEN = Pattern.compile("has not seen, such as ([\\w ]+): insert it");
 
     final PacedClock clock;
     final SimulatedLibrary library;
@@ -212,6 +213,11 @@ final class TapeRoom {
         return new Drive(drive, clock);
     }
 
+    /** Whether a cartridge of a store is lost, or another program has taken it. */
+    boolean isGone(String barcode) {
+        return !cartridges.containsKey(barcode) || foreign.contains(cartridges.get(barcode));
+    }
+
     boolean isInDrive(SimulatedCartridge cartridge) {
         return drives.stream().anyMatch(drive -> cartridge.equals(drive.cartridge()));
     }
@@ -220,6 +226,9 @@ final class TapeRoom {
     void hear(String line) {
         for (Matcher words = ASKED.matcher(line); words.find(); ) {
             asked.add(Objects.requireNonNullElse(words.group(1), words.group(2)));
+        }
+        for (Matcher words = UNSEEN.matcher(line); words.find(); ) {
+            asked.addAll(List.of(words.group(1).split(" ", -1)));
         }
         if (line.contains("label more with")) {
             tapeStores().stream()

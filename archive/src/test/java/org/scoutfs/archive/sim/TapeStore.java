@@ -25,6 +25,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Limits;
@@ -179,11 +180,22 @@ final class TapeStore extends SimulatedStore {
 
     @Override
     StoredObject open(ArchiveStore store, Place place) throws IOException {
-        return store.open(place, (_, _, piece, part, to) -> {
-            if (!peek(piece, part, to)) {
-                throw new DamagedObjectException(piece.address() + " cannot be read");
+        try {
+            return store.open(place, (_, _, piece, part, to) -> {
+                if (!peek(piece, part, to)) {
+                    throw new DamagedObjectException(piece.address() + " cannot be read");
+                }
+            });
+        } catch (UnreadableObjectException e) {
+            // the store still hopes for cartridges, of which only the simulation knows that they will never come
+            List<CartridgeRecord> unseen = data().cartridges().all().stream()
+                    .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
+                    .toList();
+            if (unseen.isEmpty() || !unseen.stream().allMatch(record -> room.isGone(record.barcode()))) {
+                throw e;
             }
-        });
+            throw new DamagedObjectException(e.getMessage());
+        }
     }
 
     private boolean peek(TapePiece piece, Member.Part part, MemorySegment to) {

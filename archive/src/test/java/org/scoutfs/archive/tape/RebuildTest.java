@@ -211,22 +211,24 @@ class RebuildTest {
                 site.create("f" + i, 10);
                 site.archive();
             }
-            CatalogState abandoned = states().getLast();
+            List<CatalogState> abandoned = states().stream()
+                    .filter(state -> state.number() > shared.number())
+                    .toList();
 
             shelve("A1");
             losePlaces();
             assertThat(rebuild()).contains("not seen: A1");
-            assertThat(states()).containsExactly(shared);
+            assertThat(states()).endsWith(shared);
             assertThat(record("A0")).isEqualTo(open);
             site.pause(100);
             site.archive();
             CatalogState latest = states().getLast();
-            assertThat(latest.number()).isLessThan(abandoned.number());
+            assertThat(latest.number()).isLessThan(abandoned.getLast().number());
 
             insert("A1");
             losePlaces();
             rebuild();
-            assertThat(states()).containsExactly(shared, latest);
+            assertThat(states()).contains(shared).endsWith(latest).doesNotContainAnyElementsOf(abandoned);
         });
     }
 

@@ -558,6 +558,8 @@ tests:
         values: 5x4 2x10
       - series: 'scoutfs_tape_cartridges_suspect{store="/a"}'
         values: 0x4 1x10
+      - series: 'scoutfs_tape_cartridges_lost{store="/a"}'
+        values: 0x4 1x10
       - series: 'scoutfs_tape_cartridges_free{store="/a"}'
         values: 1x4 0x10
     alert_rule_test:
@@ -631,6 +633,15 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect"
+              description: "Run 'scoutfs tape repack'."
+      - alertname: ScoutfsCartridgeLost
+        eval_time: 3m
+      - alertname: ScoutfsCartridgeLost
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, store: /a}
+            exp_annotations:
+              summary: "/a: a cartridge is lost"
               description: "Run 'scoutfs tape repack'."
       - alertname: ScoutfsCartridgesLow
         eval_time: 3m

@@ -332,6 +332,14 @@ groups:
           summary: "{{ $labels.store }}: files wait for a cartridge ({{ or $labels.barcode `unreadable` }})"
           description: "Put it into the library."
 
+      - alert: ScoutfsCartridgeLost
+        expr: max by (store) (scoutfs_tape_cartridges_lost) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.store }}: a cartridge is lost"
+          description: "Run 'scoutfs tape repack'."
+
       - alert: ScoutfsTapeUnserved
         expr: max by (store) (scoutfs_tape_agent_up) == 0 and on (store) max by (store) (scoutfs_archive_agent_up) == 1
         for: 2m

@@ -68,7 +68,8 @@ public final class StatusCommand extends ListingCommand {
         NamedValues present = present(volume, target.mountPath(), store);
         if (store.isTape()) {
             int number = 0;
-            for (Problem problem : TapeProblems.of(store.location(), ArchiveProgress.of(store, host.clock()))) {
+            List<Problem> reported = TapeProblems.of(store.location(), ArchiveProgress.of(store, host.clock()));
+            for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
                 present.text("tape_problem_" + ++number, problem.what() + "; " + problem.advice());
             }
         }

@@ -127,6 +127,11 @@ public enum Alert {
             "put {it} into the library",
             "The label 'barcode' names it; a mail slot will do. Without that label the cartridge is there and cannot be"
                     + " loaded: see 'scoutfs tape status --store STORE'."),
+    CARTRIDGE_LOST(
+            Severity.CRITICAL,
+            "a cartridge is {lost}",
+            "{run 'scoutfs tape repack'}",
+            "Its files lack a copy until a repack has made them all anew. One that a rebuild has not seen counts too."),
     RELEASES_REFUSED(
             Severity.WARNING,
             "files that are due are not released",

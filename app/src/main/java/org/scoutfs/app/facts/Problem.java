@@ -212,6 +212,9 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 Problem problem = of(trouble, where, reason);
                 if (onTape && trouble == ArchiveTrouble.STORE) {
                     found.add(new Problem(problem.alert, problem.urgent, where, problem.what, TapeProblems.RETRIED));
+                } else if (onTape && trouble == ArchiveTrouble.DAMAGED) {
+                    found.add(new Problem(
+                            problem.alert, problem.urgent, where, problem.what, TapeProblems.REPACK + problem.advice));
                 } else if (trouble != ArchiveTrouble.TAPE || !TapeProblems.namesWanted(tape)) {
                     found.add(problem);
                 }

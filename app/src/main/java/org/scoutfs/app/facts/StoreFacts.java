@@ -57,8 +57,9 @@ public record StoreFacts(
             if (backlog.more()) {
                 return "many changed files are still to be looked at";
             }
-            boolean sound =
-                    progress != null && Collections.disjoint(progress.troubles().keySet(), INCOMPLETE);
+            boolean sound = progress != null
+                    && Collections.disjoint(progress.troubles().keySet(), INCOMPLETE)
+                    && TapeProblems.isWhole(progress);
             return sound ? "everything is archived" : "no changed file waits, but the archive is not known to be whole";
         }
         String since = Amounts.longDuration(nowSeconds - backlog.oldestSeconds());

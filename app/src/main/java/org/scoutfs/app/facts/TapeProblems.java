@@ -1,15 +1,21 @@
 package org.scoutfs.app.facts;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.TapeProgress;
+import org.scoutfs.archive.store.ArchiveStore;
 
 /** What is wrong with the drives and cartridges of a tape store. */
 public final class TapeProblems {
     /** In place of the advice for a store that is full: a tape store is not enlarged. */
     static final String RETRIED = "see to the reason; the agent tries again by itself";
+
+    /** Before the advice for damaged copies: 'archive verify' cannot write to tape. */
+    static final String REPACK = "run 'scoutfs tape repack' on their cartridges; for other damage, ";
 
     private static final int MAX_NAMED = 10;
 
@@ -27,6 +33,7 @@ public final class TapeProblems {
         if (!wanted.isEmpty()) {
             found.add(Alert.CARTRIDGE_WANTED.problem(where, "", cartridges(wanted), named(wanted)));
         }
+        found.addAll(losses(where, library.counts().lost(), library.counts().unseen()));
         library.failures().forEach(failure -> found.add(Alert.TAPE_DEVICE_FAILS.problem(where, failure)));
         if (!library.counts().suspect().isEmpty()) {
             found.add(Alert.CARTRIDGE_SUSPECT.problem(
@@ -45,6 +52,47 @@ public final class TapeProblems {
                             found.add(Alert.TAPE_ALERT.problem(where, "drive " + drive.serial() + ", " + text(flag))));
         }
         return found;
+    }
+
+    /**
+     * With the losses by the store's records in place of the reported ones: a report is some seconds old, or missing.
+     */
+    public static List<Problem> withPresentLosses(List<Problem> reported, ArchiveStore store) throws IOException {
+        List<CartridgeRecord> all = store.tape().cartridges().all();
+        List<Problem> found = losses(
+                store.location(),
+                CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
+                CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN));
+        reported.stream()
+                .filter(problem -> !problem.alert().equals(Alert.CARTRIDGE_LOST.alertName()))
+                .forEach(found::add);
+        return found;
+    }
+
+    private static List<Problem> losses(String where, List<String> lost, List<String> unseen) {
+        List<Problem> found = new ArrayList<>();
+        if (!lost.isEmpty()) {
+            found.add(Alert.CARTRIDGE_LOST.problem(where, named(lost), "lost, and not repacked yet"));
+        }
+        if (!unseen.isEmpty()) {
+            found.add(Alert.CARTRIDGE_LOST.problem(
+                    where,
+                    named(unseen),
+                    "missing since the store was rebuilt",
+                    "insert it and run 'scoutfs tape rebuild'; if it is gone, 'scoutfs tape lose' and 'repack'"));
+        }
+        return found;
+    }
+
+    /** Whether all cartridges are known to be trusted; true for other stores. */
+    static boolean isWhole(ArchiveProgress progress) {
+        TapeProgress tape = progress.tape();
+        LibraryReport library = tape == null ? null : tape.library();
+        return library == null
+                ? tape == null
+                : library.counts().suspect().isEmpty()
+                        && library.counts().lost().isEmpty()
+                        && library.counts().unseen().isEmpty();
     }
 
     /** Whether a problem of {@link #of} names the cartridges that files wait for. */

@@ -158,6 +158,10 @@ public enum Metric {
             Type.GAUGE,
             "tape_cartridges_suspect",
             "Cartridges on which a read has failed, or whose record is damaged."),
+    TAPE_LOST(
+            Type.GAUGE,
+            "tape_cartridges_lost",
+            "Cartridges that are lost and not repacked, or that a rebuild has not seen."),
     TAPE_CARTRIDGE_ERRORS(Type.GAUGE, "tape_cartridge_errors", "Errors of all cartridges since they were labelled."),
     TAPE_WANTED(
             Type.GAUGE, "tape_cartridge_wanted", "1 for each cartridge that is to be put into the library.", "barcode"),

@@ -19,6 +19,10 @@ final class TapeMetrics {
         samples.add(Metric.TAPE_CARTRIDGES, store, library.counts().all());
         samples.add(Metric.TAPE_FREE, store, library.counts().free());
         samples.add(Metric.TAPE_SUSPECT, store, library.counts().suspect().size());
+        samples.add(
+                Metric.TAPE_LOST,
+                store,
+                library.counts().lost().size() + library.counts().unseen().size());
         samples.add(Metric.TAPE_CARTRIDGE_ERRORS, store, library.counts().errors());
         samples.add(Metric.TAPE_BYTES, store, library.counts().bytes());
         samples.add(Metric.TAPE_WAITING_FILES, store, library.queues().files());

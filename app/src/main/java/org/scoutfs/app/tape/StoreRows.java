@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
+import org.scoutfs.app.facts.TapeProblems;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.DeadCopies;
 import org.scoutfs.archive.cartridges.TapeSettings;
@@ -56,7 +57,8 @@ final class StoreRows {
 
     void show() throws IOException {
         out.row(summary(store.tape().settings()));
-        for (Problem problem : Problem.of(List.of(), List.of(new StoreFacts(store.location(), progress, null)), now)) {
+        List<Problem> reported = Problem.of(List.of(), List.of(new StoreFacts(store.location(), progress, null)), now);
+        for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
             out.row(NamedValues.shownAs("%s%s\n         %s\n"
                             .formatted(
                                     problem.urgent() ? "URGENT   " : "warning  ",

@@ -29,6 +29,7 @@ class TapeMetricsTest {
                         "scoutfs_tape_drive_needs_cleaning{device=\"D1\"} 1",
                         "scoutfs_tape_failures{} 1",
                         "scoutfs_tape_cartridges_suspect{} 1",
+                        "scoutfs_tape_cartridges_lost{} 2",
                         "scoutfs_tape_cartridges_free{} 0")
                 .noneMatch(line -> line.contains("flag=\"20\""));
     }

@@ -16,6 +16,7 @@ import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -35,7 +36,7 @@ public class TapeStoreStatusTest {
             List.of(),
             0,
             new LibraryReport.Stock(List.of("A1", "A2"), List.of(), List.of(), List.of(), List.of()),
-            new LibraryReport.Counts(2, 1, List.of(), 0, 0),
+            new LibraryReport.Counts(2, 1, List.of(), List.of(), List.of(), 0, 0),
             QUEUES);
 
     public static final LibraryReport TROUBLED = new LibraryReport(
@@ -63,7 +64,7 @@ public class TapeStoreStatusTest {
             7,
             new LibraryReport.Stock(
                     List.of("A1", "B1"), List.of(), List.of("A2"), List.of(), List.of("one has no barcode")),
-            new LibraryReport.Counts(2, 0, List.of("A1"), 1, 0),
+            new LibraryReport.Counts(2, 0, List.of("A1"), List.of("A3"), List.of("A4"), 1, 0),
             QUEUES);
 
     @TempDir
@@ -114,6 +115,8 @@ public class TapeStoreStatusTest {
                 .map(problem -> problem.withoutFileNames().what())
                 .containsExactly(
                         "files wait for the cartridge A2",
+                        "a cartridge is lost, and not repacked yet: A3",
+                        "a cartridge is missing since the store was rebuilt: A4",
                         "a tape drive or library fails: drive D2: no answer",
                         "a cartridge is suspect: A1",
                         "no empty cartridge is left",
@@ -143,6 +146,27 @@ public class TapeStoreStatusTest {
         assertThat(InProcess.run("tape", "status", "--store", place.toString()).out())
                 .containsPattern("A2 +empty +unknown")
                 .doesNotContain("to write");
+    }
+
+    @Test
+    void aLossIsShownBeforeTheAgentReportsIt() throws Exception {
+        CartridgeRecord record = store.tape().cartridges().get("A1");
+        store.tape().cartridges().put(record.atLeast(CartridgeRecord.State.LOST));
+
+        assertThat(served(SOUND, 0, () -> InProcess.run("tape", "status", "-s", place.toString()))
+                        .out())
+                .contains("URGENT   a cartridge is lost, and not repacked yet: A1\n         run 'scoutfs tape repack'");
+    }
+
+    @Test
+    void everythingIsArchivedOnlyOnTrustedCartridges() throws Exception {
+        Callable<String> text =
+                () -> new StoreFacts("/warm", ArchiveProgress.of(place.toString()), new ArchiveBacklog(7, 0, 0, 0))
+                        .backlogText(0);
+
+        assertThat(served(SOUND, 0, text)).isEqualTo("everything is archived");
+        assertThat(served(TROUBLED, 0, text)).contains("not known to be whole");
+        assertThat(text.call()).contains("not known to be whole");
     }
 
     @Test

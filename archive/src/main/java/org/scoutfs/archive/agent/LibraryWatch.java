@@ -44,9 +44,7 @@ final class LibraryWatch {
         Set<String> own = all.stream().map(CartridgeRecord::barcode).collect(Collectors.toSet());
         Set<String> present = Set.copyOf(state.barcodes());
         Set<String> suspect = records.damaged();
-        all.stream()
-                .filter(record -> record.state() == CartridgeRecord.State.SUSPECT)
-                .forEach(record -> suspect.add(record.barcode()));
+        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.SUSPECT));
         long free = all.stream()
                 .filter(record -> record.isEmpty() && record.state() == CartridgeRecord.State.OPEN)
                 .filter(record -> present.contains(record.barcode())
@@ -71,6 +69,8 @@ final class LibraryWatch {
                         all.size(),
                         free,
                         List.copyOf(suspect),
+                        CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
+                        CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN),
                         all.stream().mapToLong(CartridgeRecord::errors).sum(),
                         all.stream().mapToLong(CartridgeRecord::bytes).sum()),
                 queues);

@@ -35,7 +35,12 @@ public record CartridgeRecord(
         /** After a rebuild of the warm place: it was not read to its end, so what it has is not known. */
         UNSEEN,
         /** An administrator has given it up: its copies count as damaged. */
-        LOST
+        LOST;
+
+        /** Whether a file may have its only copy on such a cartridge. */
+        public boolean isTrusted() {
+            return compareTo(SUSPECT) < 0;
+        }
     }
 
     /** Whether it can be part of the names of objects. */
@@ -46,6 +51,14 @@ public record CartridgeRecord(
     /** Of a cartridge that was labelled just now. */
     public static CartridgeRecord of(Label label) {
         return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "");
+    }
+
+    /** Of those that are in a state. */
+    public static List<String> barcodes(List<CartridgeRecord> records, State state) {
+        return records.stream()
+                .filter(record -> record.state == state)
+                .map(CartridgeRecord::barcode)
+                .toList();
     }
 
     public String barcode() {
@@ -73,7 +86,7 @@ public record CartridgeRecord(
 
     /** Whether a file may have its only copy on it. */
     public boolean isTrusted() {
-        return state.compareTo(State.SUSPECT) < 0;
+        return state.isTrusted();
     }
 
     /** After all of it was read. One that was suspect and is sound stays closed for writing. */

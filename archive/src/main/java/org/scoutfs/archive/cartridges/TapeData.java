@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -164,6 +165,29 @@ public final class TapeData {
         }
         sound.addAll(suspect);
         return sound;
+    }
+
+    /** The worst state of the cartridges from which the pieces of a copy would be read. Reads no index. */
+    public CartridgeRecord.State stateOf(Address origin) throws IOException {
+        CartridgeRecord.State worst = CartridgeRecord.State.OPEN;
+        for (int piece = 0; !lists.of(origin, piece).isEmpty(); piece++) {
+            CartridgeRecord.State best = CartridgeRecord.State.LOST;
+            for (Address address : lists.of(origin, piece)) {
+                best = Collections.min(List.of(best, stateAt(address)));
+            }
+            worst = Collections.max(List.of(worst, best));
+        }
+        return worst;
+    }
+
+    private CartridgeRecord.State stateAt(Address address) throws IOException {
+        CartridgeRecord cartridge = cartridgeOf(address);
+        if (cartridge != null) {
+            return cartridge.state();
+        }
+        return cartridges.damaged().contains(address.barcode())
+                ? CartridgeRecord.State.SUSPECT
+                : CartridgeRecord.State.LOST;
     }
 
     /** All pieces of a copy, in order; empty if one of them is on no cartridge that the store has. */

@@ -10,10 +10,13 @@ import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.cartridges.UnreadCartridges;
 import org.scoutfs.archive.jobs.Barcodes;
 import org.scoutfs.archive.jobs.JobContext;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.tape.CartridgeTurns;
 import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.library.Mount;
@@ -36,7 +39,7 @@ public final class CartridgeCheck {
         this.data = store.tape();
     }
 
-    public static void run(JobContext job) throws IOException {
+    public static void run(JobContext job) throws FsException, IOException {
         CartridgeCheck check = new CartridgeCheck(job);
         List<String> arguments = job.arguments();
         List<String> barcodes = arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
@@ -46,6 +49,11 @@ public final class CartridgeCheck {
             job.print("no cartridge is due");
         }
         Cartridges.forEach(job, barcodes, "verify", check::verify);
+        Staging staging = job.staging();
+        if (staging != null && job.problems() > 0) {
+            // A cartridge also has copies of files that were removed or changed since.
+            DamagedCopies.removeObsolete(staging.volume(), job.store());
+        }
     }
 
     /** Those with damaged records, and those with archives that were not verified for so long. */
@@ -120,6 +128,7 @@ public final class CartridgeCheck {
                 }
             } catch (DamagedObjectException e) {
                 names.add(piece, "is damaged");
+                TapeDamage.note(store, piece, e);
             }
             return true;
         });

@@ -73,8 +73,17 @@ public record LibraryReport(
      *
      * @param free empty ones in the library; without a robot, anywhere
      * @param suspect barcodes, also of those whose records are damaged
+     * @param lost barcodes of those that were given up, and that no repack has emptied yet
+     * @param unseen barcodes of those that a rebuild has not read
      */
-    public record Counts(long all, long free, List<String> suspect, long errors, long bytes) {}
+    public record Counts(
+            long all,
+            long free,
+            List<String> suspect,
+            List<String> lost,
+            List<String> unseen,
+            long errors,
+            long bytes) {}
 
     /**
      * @param files that wait to be written, or are being written
@@ -112,6 +121,8 @@ public record LibraryReport(
                 .add("cartridges", counts.all)
                 .add("free", counts.free)
                 .addWords("suspect", counts.suspect)
+                .addWords("lost", counts.lost)
+                .addWords("unseen", counts.unseen)
                 .add("errors", counts.errors)
                 .add("bytes", counts.bytes)
                 .add("waiting_files", queues.files)
@@ -166,6 +177,8 @@ public record LibraryReport(
                         from.number("cartridges"),
                         from.number("free"),
                         from.words("suspect"),
+                        from.words("lost"),
+                        from.words("unseen"),
                         from.number("errors"),
                         from.number("bytes")),
                 new Queues(

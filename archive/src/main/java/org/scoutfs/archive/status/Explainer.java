@@ -67,9 +67,11 @@ public final class Explainer implements Answerer {
         Explanation plain = Explanation.of(file, stores, obstacles, defaults, now);
         boolean held = !obstacles.down().isEmpty() || !obstacles.damaged().isEmpty();
         try {
-            return (held ? plain : new TapeOutlook(file, plain, now).explain(stores)).encode();
+            return (held ? plain : new TapeOutlook(file, plain, now).explain(stores))
+                    .withCartridges(obstacles)
+                    .encode();
         } catch (IOException e) {
-            return plain.encode();
+            return plain.withCartridges(obstacles).encode();
         }
     }
 }

@@ -21,13 +21,16 @@ import org.scoutfs.libc.NameText;
 /**
  * Which rule holds for a file, and what the agent does with it next. Users read it, so it has no paths and no stores.
  *
- * @param copies of its present version, without those that are known to be damaged
+ * @param copies of its present version, without those that are known to be damaged or lost
  * @param wanted how many its rule asks for
  * @param whenSeconds Unix time of the next step; 0 if that has none
  * @param text the same for people
  */
 public record Explanation(String rule, int copies, int wanted, Step next, long whenSeconds, String text) {
     static final String REQUESTED = "staged when the request has its turn; cold storage takes hours";
+
+    private static final String CARTRIDGE_LOST = "its cartridge is lost";
+    private static final String ASK = "; ask the administrator";
 
     /** What happens to a file. */
     public enum Step {
@@ -64,7 +67,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         }
         List<Long> sound = copies.stream()
                 .map(ArchiveRecord::store)
-                .filter(store -> !obstacles.damaged().contains(store))
+                .filter(store -> !obstacles.isGone(store))
                 .toList();
         plan = heldUp(plan, file, wanted, sound, obstacles);
         return new Explanation(rule.name(), sound.size(), wanted.size(), plan.step, plan.whenSeconds, plan.text);
@@ -78,6 +81,12 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                     (sound.isEmpty() && file.state().offline() > 0 ? "its contents are lost" : "a copy is damaged")
                             + "; ask the administrator");
         }
+        if (!obstacles.cartridges().isEmpty() && sound.isEmpty() && file.state().offline() > 0) {
+            return Plan.nothing(CARTRIDGE_LOST + ASK);
+        }
+        if (!obstacles.cartridges().isEmpty() && plan.step == Step.RELEASE) {
+            return Plan.nothing("it is not released while " + obstacles.cartridgeText() + ASK);
+        }
         boolean down = staging
                 ? !sound.isEmpty() && obstacles.down().containsAll(sound)
                 : plan.step != Step.NOTHING && !Collections.disjoint(wanted, obstacles.down());
@@ -87,6 +96,16 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         return staging && file.state().offline() * VolumeFile.BLOCK > obstacles.roomBytes()
                 ? new Plan(plan.step, 0, "waits for room on the data device")
                 : plan;
+    }
+
+    /** With what is known of the cartridges of its copies, unless it says that already. */
+    Explanation withCartridges(Obstacles obstacles) {
+        String known = obstacles.cartridgeText();
+        if (text.contains(known) || text.contains(CARTRIDGE_LOST)) {
+            return this;
+        }
+        String more = text.replace(ASK, "") + "; " + known + ASK;
+        return new Explanation(rule, copies, wanted, next, whenSeconds, more);
     }
 
     private record Plan(Step step, long whenSeconds, String text) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.LibraryReport;
@@ -82,11 +83,9 @@ final class TapeOutlook {
     private Explanation stage(List<ArchiveStore> stores) throws IOException {
         boolean requested = plain.text().equals(Explanation.REQUESTED);
         String absent = "";
-        boolean lost = true;
         for (ArchiveStore store : stores) {
             LibraryReport library = progress(store).library();
             List<String> barcodes = barcodes(store);
-            lost &= barcodes.isEmpty();
             if (library != null && !barcodes.isEmpty()) {
                 barcodes.removeAll(Set.copyOf(library.stock().present()));
                 if (barcodes.isEmpty()) {
@@ -94,10 +93,6 @@ final class TapeOutlook {
                 }
                 absent = absent.isEmpty() ? barcodes.getFirst() : absent;
             }
-        }
-        if (lost) {
-            String text = "nothing: its cartridge is lost; ask the administrator";
-            return new Explanation(plain.rule(), 0, plain.wanted(), Explanation.Step.NOTHING, 0, text);
         }
         if (absent.isEmpty()) {
             return requested ? with(0, UNSERVED) : plain;
@@ -113,14 +108,16 @@ final class TapeOutlook {
         // not what this agent remembers: another host may have repacked the copy
         TapeData data = new TapeData(store.storage(), store.id());
         List<String> barcodes = new ArrayList<>();
-        while (origin != null) {
+        if (origin == null || data.stateOf(origin) == CartridgeRecord.State.LOST) {
+            return barcodes;
+        }
+        while (true) {
             List<Address> found = data.locate(origin, barcodes.size());
             if (found.isEmpty()) {
-                break;
+                return barcodes;
             }
             barcodes.add(found.getFirst().barcode());
         }
-        return barcodes;
     }
 
     /** It does not ask who has the lock: closing that file would take the lock from this process. */

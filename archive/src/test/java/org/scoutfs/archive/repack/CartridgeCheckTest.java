@@ -90,7 +90,7 @@ class CartridgeCheckTest {
                     .doesNotContain("small")
                     .endsWith("failed");
             assertThat(site.tryRelease(small)).isNotEqualTo(Releaser.Outcome.RELEASED);
-            assertThat(verify(0, false).summary()).contains("on suspect cartridges 2");
+            assertThat(verify(0, false).summary()).contains("damaged or missing 1", "on suspect cartridges 1");
 
             site.cartridges.get("A0").corrupt(block, 0);
             assertThat(jobs.job("lose", "A0")).endsWith("ok");

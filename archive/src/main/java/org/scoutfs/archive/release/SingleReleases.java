@@ -26,6 +26,7 @@ import org.scoutfs.archive.rules.Stub;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.TapeObject;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -33,6 +34,7 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.cartridge.Address;
 
 /** Checks the copies of one file, and releases it or reports why not. One thread. */
 final class SingleReleases {
@@ -50,7 +52,8 @@ final class SingleReleases {
     private final boolean dryRun;
     private final Map<Long, Refusal> refused = new HashMap<>();
 
-    private record Refusal(List<ArchiveRecord> records, long nanos) {}
+    /** @param byCartridge it ends when the copies are on trusted cartridges; that changes no record */
+    private record Refusal(List<ArchiveRecord> records, long nanos, boolean byCartridge) {}
 
     /** Called after the check of the copies, which may take hours. */
     @FunctionalInterface
@@ -93,7 +96,7 @@ final class SingleReleases {
                 Refusal refusal = refused.get(ino);
                 VolumeFile.State state = file.state();
                 if (state.online() > 0
-                        && (refusal == null || refusal.records.getFirst().covers(state))) {
+                        && (refusal == null || refusal.records.getFirst().covers(state) && !isLifted(refusal))) {
                     continue;
                 }
             } catch (FsException e) {
@@ -150,7 +153,10 @@ final class SingleReleases {
             return Result.kept(left);
         }
         Refusal before = refused.get(ino);
-        if (before != null && before.records.equals(records) && clock.nanoTime() - before.nanos < REFUSED_NANOS) {
+        if (before != null
+                && before.records.equals(records)
+                && clock.nanoTime() - before.nanos < REFUSED_NANOS
+                && !isLifted(before)) {
             return Result.of(Outcome.REFUSED);
         }
         refused.remove(ino);
@@ -216,7 +222,7 @@ final class SingleReleases {
                 if (differs != null) {
                     Result unsafe = differs(ino, file, state, differs, named);
                     if (unsafe != null) {
-                        remember(ino, records);
+                        remember(ino, records, false);
                         return unsafe;
                     }
                 }
@@ -225,7 +231,7 @@ final class SingleReleases {
                     DamagedCopies.note(volume, store, record, e);
                 }
                 if (!(e instanceof UnreadableObjectException)) {
-                    remember(ino, records);
+                    remember(ino, records, !isOnTrustedCartridges(List.of(record)));
                 }
                 return refuse(ino, String.valueOf(e.getMessage()), !(e instanceof DamagedObjectException));
             }
@@ -252,9 +258,33 @@ final class SingleReleases {
                 true);
     }
 
-    private void remember(long ino, List<ArchiveRecord> records) {
+    private void remember(long ino, List<ArchiveRecord> records, boolean byCartridge) {
         if (refused.size() < MAX_REFUSED) {
-            refused.put(ino, new Refusal(records, clock.nanoTime()));
+            refused.put(ino, new Refusal(records, clock.nanoTime(), byCartridge));
+        }
+    }
+
+    private boolean isLifted(Refusal refusal) {
+        return refusal.byCartridge && isOnTrustedCartridges(refusal.records);
+    }
+
+    /** Of those that are on tape. False if a store does not answer. */
+    private boolean isOnTrustedCartridges(List<ArchiveRecord> records) {
+        try {
+            for (ArchiveRecord record : records) {
+                Address origin = TapeObject.origin(record.place());
+                for (ArchiveStore store : stores) {
+                    if (origin != null
+                            && store.isTape()
+                            && store.id() == record.store()
+                            && !store.tape().stateOf(origin).isTrusted()) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

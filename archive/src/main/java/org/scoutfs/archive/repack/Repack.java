@@ -193,10 +193,12 @@ public final class Repack {
             return true;
         });
         if (names.count() > 0) {
-            job.problem(label.barcode() + ": " + Counted.of(names.count(), "file") + " left. "
+            job.problem(label.barcode() + ": " + Counted.of(names.count(), "file")
+                    + " left; what was copied no longer depends on it. "
                     + (job.staging() == null
                             ? "Repeat this while the agent runs, which reaches the volume and the other stores"
-                            : "Those that were removed or changed since stop counting with 'scoutfs archive prune'"));
+                            : "Repeat this when another copy can be read. A file that is replaced or removed"
+                                    + " stops counting with 'scoutfs archive prune'"));
         }
         if (!members.unknown().isEmpty()) {
             job.problem(label.barcode() + ": the store lacks the index of tape file "

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.JobKinds;
+import org.scoutfs.archive.jobs.BadArgumentException;
 import org.scoutfs.archive.jobs.JobClient;
 import org.scoutfs.archive.jobs.JobReport;
 import org.scoutfs.archive.jobs.JobSite;
@@ -33,6 +34,7 @@ public final class JobTerminal implements JobClient.Listener {
     private final boolean terminal = ArchiveTarget.isTerminal();
     private final LiveLine live;
     private long progressNanos = System.nanoTime();
+    private String firstProblem = "";
 
     public JobTerminal(CommandLine command) {
         this.name = command.getCommandName();
@@ -56,13 +58,26 @@ public final class JobTerminal implements JobClient.Listener {
             client.run(kind, arguments);
         } catch (InterruptedIOException e) {
             throw new FsException(Errno.EINTR, Reason.of(e), e);
+        } catch (BadArgumentException e) {
+            throw new FsException(Errno.EINVAL, wasShown(e) ? "" : Reason.of(e), e);
+        } catch (IOException e) {
+            if (wasShown(e)) {
+                throw new FsException(Errno.EIO, "", e);
+            }
+            throw e;
         } finally {
             progress("");
         }
     }
 
+    /** A job that goes on after problems fails with the first of them. */
+    private synchronized boolean wasShown(IOException failure) {
+        return !firstProblem.isEmpty() && String.valueOf(failure.getMessage()).startsWith(firstProblem);
+    }
+
     @Override
     public synchronized void line(JobReport.Line line) {
+        firstProblem = firstProblem.isEmpty() && line.problem() ? line.text() : firstProblem;
         live.clear();
         (line.problem() ? err : out).println(line.text());
     }

@@ -50,8 +50,9 @@ final class VerifyCommand extends JobCommand {
         if ((barcodes.isEmpty() ? 0 : 1) + (all ? 1 : 0) + (olderThan == null ? 0 : 1) != 1) {
             throw mistake("give either barcodes, --all or --older-than");
         }
-        return barcodes.isEmpty()
-                ? List.of(CartridgeCheck.OLDER_THAN, Long.toString(olderThan == null ? 0 : olderThan))
-                : barcodes(barcodes);
+        if (olderThan != null) {
+            return List.of(CartridgeCheck.OLDER_THAN, Long.toString(olderThan));
+        }
+        return all ? List.of(CartridgeCheck.ALL) : barcodes(barcodes);
     }
 }

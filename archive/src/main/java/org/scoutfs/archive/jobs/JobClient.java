@@ -65,6 +65,7 @@ public final class JobClient {
      * Follows the same job if that is under way already.
      *
      * @throws InterruptedIOException if it was stopped
+     * @throws BadArgumentException if nothing else has failed
      * @throws IOException if it has failed, or its end is not known; the message says which
      */
     public void run(String kind, List<String> arguments) throws IOException, InterruptedException {
@@ -78,9 +79,11 @@ public final class JobClient {
                     submit(new JobRequest(kind, arguments, clock.wallTime().seconds())));
             awaitOthers();
             if (result.state() != JobReport.State.DONE) {
-                throw result.state() == JobReport.State.STOPPED
-                        ? new InterruptedIOException(result.failure())
-                        : new IOException(result.failure());
+                throw switch (result.state()) {
+                    case STOPPED -> new InterruptedIOException(result.failure());
+                    case REFUSED -> new BadArgumentException(result.failure());
+                    default -> new IOException(result.failure());
+                };
             }
         } finally {
             try (ObjectStorage.Held _ = lock) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
@@ -34,6 +36,12 @@ public final class JobContext {
 
     @GuardedBy("this")
     private long problems;
+
+    @GuardedBy("this")
+    private long badArguments;
+
+    @GuardedBy("this")
+    private String firstProblem = "";
 
     private volatile String progress = "";
 
@@ -97,6 +105,14 @@ public final class JobContext {
         add(text, true);
     }
 
+    /** As the other, with the reason of a failure behind the text. */
+    public void problem(String text, IOException why) {
+        problem(text + ": " + Reason.of(why));
+        synchronized (this) {
+            badArguments += why instanceof BadArgumentException ? 1 : 0;
+        }
+    }
+
     /** What it does now; replaces the last. Cheap. */
     public void progress(String text) {
         progress = cut(text);
@@ -105,6 +121,7 @@ public final class JobContext {
     private void add(String text, boolean problem) {
         site.log().accept("tape " + request.kind() + ": " + text);
         synchronized (this) {
+            firstProblem = problem && problems == 0 ? cut(text) : firstProblem;
             problems += problem ? 1 : 0;
             lines.add(new JobReport.Line(cut(text), problem));
             if (lines.size() > MAX_LINES) {
@@ -120,6 +137,16 @@ public final class JobContext {
 
     public synchronized long problems() {
         return problems;
+    }
+
+    /** The first problem, and how many more there are; empty if there is none. */
+    synchronized String problemSummary() {
+        return problems <= 1 ? firstProblem : firstProblem + "; and " + Counted.of(problems - 1, "more problem");
+    }
+
+    /** Whether no problem has another cause than a bad argument. */
+    synchronized boolean hasOnlyBadArguments() {
+        return problems == badArguments;
     }
 
     /** As of a job that runs. */

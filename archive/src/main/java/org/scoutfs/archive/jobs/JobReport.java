@@ -17,6 +17,8 @@ public record JobReport(State state, long seconds, String progress, long dropped
         RUNNING,
         DONE,
         FAILED,
+        /** Its only problems were bad arguments. */
+        REFUSED,
         STOPPED
     }
 

@@ -1,15 +1,12 @@
 package org.scoutfs.archive.jobs;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.cartridges.CartridgeRecord.State;
-import org.scoutfs.archive.cartridges.CartridgeRecords;
 import org.scoutfs.archive.cartridges.TapeData;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.ShownText;
@@ -65,16 +62,19 @@ public final class LabelJob {
             job.requireGoingOn();
             try {
                 labelNamed(barcode);
-            } catch (UnfitException | RefusedException | AbsentException | TapeException e) {
-                job.problem(barcode + " is not labelled: " + Reason.of(e));
+            } catch (UnfitException | RefusedException | AbsentException | TapeException | BadArgumentException e) {
+                job.problem(barcode + " is not labelled", e);
             }
         }
     }
 
     private void labelNamed(String barcode) throws IOException {
-        ArchiveStore other = otherOwner(barcode);
+        ArchiveStore other = Barcodes.otherOwner(job, barcode);
         if (other != null) {
-            throw new UnfitException("it belongs to the store " + other.location());
+            throw new BadArgumentException("it belongs to the store " + other.location());
+        }
+        if (library.hasRobot()) {
+            Barcodes.requireKnown(job, barcode);
         }
         CartridgeRecord record = data.cartridges().get(barcode);
         if (library.hasRobot() && record != null && !record.isEmpty() && record.state() != State.LOST) {
@@ -92,7 +92,9 @@ public final class LabelJob {
         for (Iterator<String> next = library.inventory().iterator(); done < wanted && next.hasNext(); ) {
             job.requireGoingOn();
             String barcode = next.next();
-            if (CartridgeRecord.isBarcode(barcode) && !knows(job.store(), barcode) && otherOwner(barcode) == null) {
+            if (CartridgeRecord.isBarcode(barcode)
+                    && !Barcodes.knows(job.store(), barcode)
+                    && Barcodes.otherOwner(job, barcode) == null) {
                 try {
                     label(barcode);
                     done++;
@@ -105,20 +107,6 @@ public final class LabelJob {
             throw new IOException(done + " of " + wanted + " are labelled, and the library has no other blank"
                     + " cartridge: put more in, and run 'scoutfs tape import'");
         }
-    }
-
-    private @Nullable ArchiveStore otherOwner(String barcode) throws IOException {
-        for (ArchiveStore store : job.stores()) {
-            if (store.isTape() && store.id() != job.store().id() && knows(store, barcode)) {
-                return store;
-            }
-        }
-        return null;
-    }
-
-    private static boolean knows(ArchiveStore store, String barcode) throws IOException {
-        CartridgeRecords records = store.tape().cartridges();
-        return records.get(barcode) != null || records.damaged().contains(barcode);
     }
 
     private void label(String barcode) throws IOException {
@@ -154,7 +142,7 @@ public final class LabelJob {
         // The indexes of a lost one are what repack needs to make its copies anew.
         if (record != null
                 ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
-                : hasTraces(barcode)) {
+                : Barcodes.hasTraces(job, barcode)) {
             throw new UnfitException("this cartridge is blank, but the store has one with that barcode: take another"
                     + " barcode, or give the former cartridge up with 'scoutfs tape lose' and 'repack'");
         }
@@ -163,13 +151,6 @@ public final class LabelJob {
         Cartridge.label(mount.drive(), label);
         data.cartridges().put(CartridgeRecord.of(label));
         return " is labelled";
-    }
-
-    /** Whether the store has indexes from a cartridge whose record is gone. */
-    private boolean hasTraces(String barcode) throws IOException {
-        List<ObjectStorage.Info> first = new ArrayList<>();
-        job.store().storage().forEach(TapeData.ARCHIVES + barcode + "/", object -> !first.add(object));
-        return !first.isEmpty();
     }
 
     /** A job that was killed between label and record has left a label and nothing behind it. */
@@ -189,7 +170,7 @@ public final class LabelJob {
             throw new UnfitException(
                     "it has archives of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
         }
-        if (record != null ? !record.isEmpty() : hasTraces(barcode)) {
+        if (record != null ? !record.isEmpty() : Barcodes.hasTraces(job, barcode)) {
             throw new UnfitException("the store has archives on another cartridge with that barcode; if that is gone,"
                     + " give it up with 'scoutfs tape lose' and 'repack'");
         }

@@ -46,15 +46,26 @@ public final class LibraryJobs {
             job.requireGoingOn();
             job.progress("exporting " + barcode);
             try {
+                ArchiveStore other = Barcodes.otherOwner(job, barcode);
+                String remark = !Barcodes.isForeign(job, barcode)
+                        ? ""
+                        : other == null
+                                ? "; it is not a cartridge of this store"
+                                : "; it belongs to the store " + other.location();
                 library.export(barcode, job::isStopped);
-                job.print(barcode + (library.hasRobot() ? " is in a mail slot" : " is ejected"));
+                job.print(barcode + (library.hasRobot() ? " is in a mail slot" : " is ejected") + remark);
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
                 boolean absent = e instanceof AbsentException && Reason.of(e).endsWith("insert it");
-                job.problem(barcode + " is not exported: " + (absent ? "it is not in the library" : Reason.of(e)));
+                job.problem(barcode + " is not exported", absent ? notThere(job, barcode) : e);
             }
         }
+    }
+
+    private static IOException notThere(JobContext job, String barcode) throws IOException {
+        boolean unknown = Barcodes.isForeign(job, barcode) && Barcodes.otherOwner(job, barcode) == null;
+        return new BadArgumentException(unknown ? Barcodes.UNKNOWN : "it is not in the library");
     }
 
     /** Its arguments are a serial number, or {@link #UNDO} and one. */
@@ -104,7 +115,7 @@ public final class LibraryJobs {
             }
         }
         if (job.problems() == 0) {
-            job.print("the drive " + serial + " is not drained");
+            job.print("the drive " + serial + (known != null ? " is no longer drained" : " was not drained"));
         }
     }
 
@@ -115,7 +126,7 @@ public final class LibraryJobs {
         return drives.stream()
                 .filter(drive -> drive.serial().equalsIgnoreCase(serial))
                 .findFirst()
-                .orElseThrow(() -> new IOException("the library has no drive with the serial number '"
+                .orElseThrow(() -> new BadArgumentException("the library has no drive with the serial number '"
                         + ShownText.of(serial) + "', only "
                         + drives.stream().map(DriveState::serial).collect(Collectors.joining(", "))));
     }

@@ -11,7 +11,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.cli.command.Failures;
-import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
@@ -30,6 +29,7 @@ final class RunningJob {
     private volatile @Nullable JobReport result;
     private volatile @Nullable JobReport saved;
     private long savedNanos;
+    private JobReport.State failed = JobReport.State.FAILED;
 
     RunningJob(String id, JobRequest request, JobSite site, ArchiveStore store, BooleanSupplier ending) {
         this.id = id;
@@ -45,9 +45,8 @@ final class RunningJob {
         try {
             failure = attempt(job);
         } finally {
-            JobReport.State state = failure.isEmpty()
-                    ? JobReport.State.DONE
-                    : context.isStopped() ? JobReport.State.STOPPED : JobReport.State.FAILED;
+            JobReport.State state =
+                    failure.isEmpty() ? JobReport.State.DONE : context.isStopped() ? JobReport.State.STOPPED : failed;
             if (state == JobReport.State.STOPPED) {
                 failure = cancelled
                         ? "it was cancelled; what it has done stays, and the command can be repeated"
@@ -68,7 +67,11 @@ final class RunningJob {
         try {
             site.libraries().reload(context.store());
             job.run(context);
-            return context.problems() == 0 ? "" : "it has met " + Counted.of(context.problems(), "problem");
+            failed = context.hasOnlyBadArguments() ? JobReport.State.REFUSED : failed;
+            return context.problemSummary();
+        } catch (BadArgumentException e) {
+            failed = context.hasOnlyBadArguments() ? JobReport.State.REFUSED : failed;
+            return Reason.of(e);
         } catch (FsException e) {
             return Failures.line(e);
         } catch (IOException | InterruptedException e) {

@@ -23,10 +23,11 @@ import org.scoutfs.tape.library.Mount;
 
 /**
  * {@code scoutfs tape verify}: reads whole cartridges, and brings the store's control data in line. Its arguments are
- * barcodes, or {@link #OLDER_THAN} and seconds, 0 for all. One thread.
+ * barcodes, {@link #ALL}, or {@link #OLDER_THAN} and seconds. One thread.
  */
 public final class CartridgeCheck {
     public static final String KIND = "verify";
+    public static final String ALL = "--all";
     public static final String OLDER_THAN = "--older-than";
 
     private final JobContext job;
@@ -42,9 +43,11 @@ public final class CartridgeCheck {
     public static void run(JobContext job) throws FsException, IOException {
         CartridgeCheck check = new CartridgeCheck(job);
         List<String> arguments = job.arguments();
-        List<String> barcodes = arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
-                ? check.due(Long.parseLong(arguments.getLast()))
-                : Barcodes.resolve(job, arguments);
+        List<String> barcodes = arguments.equals(List.of(ALL))
+                ? check.due(0)
+                : arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
+                        ? check.due(Long.parseLong(arguments.getLast()))
+                        : Barcodes.resolve(job, arguments);
         if (barcodes.isEmpty()) {
             job.print("no cartridge is due");
         }

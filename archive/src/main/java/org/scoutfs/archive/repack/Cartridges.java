@@ -3,9 +3,10 @@ package org.scoutfs.archive.repack;
 import java.io.IOException;
 import java.util.List;
 import org.scoutfs.archive.cartridges.CartridgeRecord;
+import org.scoutfs.archive.jobs.BadArgumentException;
+import org.scoutfs.archive.jobs.Barcodes;
 import org.scoutfs.archive.jobs.JobContext;
 import org.scoutfs.archive.tape.CartridgeTurns;
-import org.scoutfs.error.Reason;
 import org.scoutfs.tape.cartridge.Label;
 
 /** How the jobs of this package get at the cartridges of their store. */
@@ -24,11 +25,12 @@ final class Cartridges {
             job.requireGoingOn();
             job.progress(barcode + ": beginning to " + what);
             try {
+                Barcodes.requireKnown(job, barcode);
                 step.run(barcode);
             } catch (IOException e) {
                 job.requireGoingOn();
                 job.store().checkPresent();
-                job.problem("cannot " + what + " " + barcode + ": " + Reason.of(e));
+                job.problem("cannot " + what + " " + barcode, e);
             }
         }
     }
@@ -36,7 +38,7 @@ final class Cartridges {
     static CartridgeRecord record(JobContext job, String barcode) throws IOException {
         CartridgeRecord record = job.store().tape().cartridges().get(barcode);
         if (record == null) {
-            throw new IOException("the store has no sound record of the cartridge " + barcode
+            throw new BadArgumentException("the store has no sound record of the cartridge " + barcode
                     + "; if it is one of its own, 'scoutfs tape verify' makes that anew");
         }
         return record;

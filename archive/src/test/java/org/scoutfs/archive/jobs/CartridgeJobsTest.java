@@ -85,7 +85,10 @@ class CartridgeJobsTest {
 
             assertThat(bench.command("label", "a1", "A2", "A3", "A4", "A5", "CLN001L1", "NONE", "d3", "D3"))
                     .contains("! A1 is not labelled", "of store foreign", "lacks their record", "write protected")
-                    .contains("belongs to the store other", "\nD3 is labelled\nfailed: it has met 7 problems");
+                    .contains(
+                            "belongs to the store other",
+                            "\nD3 is labelled\nfailed: A1 is not labelled",
+                            "; and 6 more problems");
             assertThat(bench.command("label", "--blank", "1"))
                     .contains("A4 is skipped")
                     .endsWith("D1 is labelled");
@@ -151,11 +154,43 @@ class CartridgeJobsTest {
                     Stream.of("A1", "A2", "A3").map(bench::insert).toList();
             bench.agent();
             assertThat(bench.command("export", "a1", "B9", "A2", "A3"))
-                    .contains("A1 is in a mail slot", "! B9 is not exported: it is not in the library")
+                    .contains("A1 is in a mail slot", "! B9 is not exported: the barcode is unknown")
                     .contains("A2 is in a mail slot", "! A3 is not exported");
             assertThat(bench.library.addressOf(all.getFirst())).isEqualTo(SimulatedLibrary.MAIL_SLOT);
             assertThat(bench.command("import"))
                     .isEqualTo("A1 is imported\nA2 is imported\nthe library has 3 cartridges");
+        });
+    }
+
+    @Test
+    void unknownBarcodesAreRefusedAndOtherStoresAreNamed() throws Exception {
+        bench.run(List.of("warm", "other"), () -> {
+            bench.insert("A1");
+            bench.insert("B1");
+            bench.new Program("host1")
+                    .stores
+                    .getLast()
+                    .tape()
+                    .cartridges()
+                    .put(CartridgeRecord.of(label("other", "B1")));
+            bench.store()
+                    .tape()
+                    .cartridges()
+                    .put(CartridgeRecord.of(label(bench.store().tape().store(), "SHELF")));
+            bench.agent();
+
+            for (String kind : List.of("label", "verify", "lose", "export")) {
+                assertThat(bench.command(kind, "Z9"))
+                        .containsPattern("\nrefused: .*Z9.*: the barcode is unknown")
+                        .doesNotContain("insert");
+            }
+            assertThat(bench.command("verify", "Z9", "SHELF")).contains("SHELF is absent; insert it", "\nfailed: ");
+            assertThat(bench.command("lose", "B1"))
+                    .contains("refused: cannot give up B1: it belongs to the store other");
+            assertThat(bench.command("verify", "--all")).isEqualTo("no cartridge is due");
+            assertThat(bench.command("export", "A1", "B1"))
+                    .isEqualTo("A1 is in a mail slot; it is not a cartridge of this store\n"
+                            + "B1 is in a mail slot; it belongs to the store other");
         });
     }
 
@@ -166,7 +201,8 @@ class CartridgeJobsTest {
             bench.insert("A2");
             bench.command("label", "A1");
             SimulatedDrive used = bench.library.drive(bench.library.drive(0).cartridge() != null ? 0 : 1);
-            assertThat(bench.command("drain", "nothing")).contains("no drive with the serial number", used.serial());
+            assertThat(bench.command("drain", "nothing"))
+                    .contains("refused: the library has no drive with the serial number", used.serial());
             assertThat(bench.command("drain", used.serial().toLowerCase(Locale.ROOT)))
                     .endsWith("is drained and empty");
             assertThat(used.cartridge()).isNull();
@@ -175,7 +211,8 @@ class CartridgeJobsTest {
             JobBench.Program agent = bench.agent();
             assertThat(bench.command("label", "A2")).isEqualTo("A2 is labelled");
             assertThat(used.count(SimulatedDrive.WRITE)).isEqualTo(writes);
-            assertThat(bench.command("drain", "--undo", used.serial())).endsWith("is not drained");
+            assertThat(bench.command("drain", "--undo", used.serial())).endsWith("is no longer drained");
+            assertThat(bench.command("drain", "--undo", used.serial())).endsWith("was not drained");
             assertThat(agent.site.libraries().of(agent.stores.getFirst()).drives())
                     .isEqualTo(2);
             assertThat(bench.store().tape().settings().drained()).isEmpty();

@@ -183,7 +183,7 @@ final class JobBench {
                 try {
                     body.run();
                 } catch (Exception e) {
-                    shown.add("failed: " + e.getMessage());
+                    shown.add((e instanceof BadArgumentException ? "refused: " : "failed: ") + e.getMessage());
                 }
                 ended = true;
             });

@@ -140,7 +140,7 @@ class JobsTest {
         bench.run(() -> assertThat(bench.command("many"))
                 .startsWith("(500 lines are left out")
                 .contains("! line 500\n", "! line 1499\n")
-                .endsWith("failed: it has met 1500 problems"));
+                .endsWith("failed: line 0; and 1499 more problems"));
     }
 
     @Test

@@ -89,6 +89,7 @@ class CartridgeCheckTest {
                     .contains("large%0a (inode", "damaged files 1")
                     .doesNotContain("small")
                     .endsWith("failed");
+            assertThat(jobs.record("A0").problem()).endsWith("has the wrong SHA-256");
             assertThat(site.tryRelease(small)).isNotEqualTo(Releaser.Outcome.RELEASED);
             assertThat(verify(0, false).summary()).contains("damaged or missing 1", "on suspect cartridges 1");
 

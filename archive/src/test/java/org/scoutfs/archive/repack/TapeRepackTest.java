@@ -141,7 +141,7 @@ class TapeRepackTest {
             assertThat(jobs.job("repack", "A0"))
                     .contains("needs two tape drives")
                     .endsWith("failed");
-            assertThat(jobs.job("repack", "Z9")).contains("no sound record").endsWith("failed");
+            assertThat(jobs.job("repack", "Z9")).contains("barcode is unknown").endsWith("failed");
             assertThat(jobs.record("A0").state()).isEqualTo(State.OPEN);
 
             // a lost one is made anew with one drive, here from the online file

@@ -8,6 +8,6 @@ public final class WrongSumException extends IOException {
 
     WrongSumException(Label label, Place place, Member member, Member.Part part) {
         super("cartridge " + label.barcode() + ", tape file " + place.fileNumber() + ": part " + part.number() + " of "
-                + member.file().path() + " has the wrong SHA-256; use another copy");
+                + member.file().path() + " has the wrong SHA-256");
     }
 }

@@ -169,7 +169,10 @@ public final class Cartridge {
         scan(label.place(), found);
     }
 
-    /** As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. */
+    /**
+     * As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. If the header
+     * or the filemark of that archive is damaged, this still reports what follows, and then fails.
+     */
     public void scan(Place after, Consumer<TapeFile> found) throws IOException {
         requireOwn(after);
         try {
@@ -179,8 +182,32 @@ public final class Cartridge {
                 throw e;
             }
         }
-        goBehind(after);
+        try {
+            goBehind(after);
+        } catch (TapeException | RefusedException e) {
+            if ((!(e instanceof TapeException tape) || Head.isDamage(tape)) && readsPast(after)) {
+                FileScan.toEnd(head, after.fileNumber() + 1, found);
+            }
+            throw e;
+        }
         FileScan.toEnd(head, after.fileNumber() + 1, found);
+    }
+
+    /** Goes behind a damaged archive as a scan from the label does. */
+    private boolean readsPast(Place place) throws IOException {
+        int number = place.fileNumber();
+        head.forget();
+        if (number == 0 || !(head.locate(number, place.position(), 0) || head.spaceTo(number))) {
+            return false;
+        }
+        TapeFile file = FileScan.one(head, number);
+        if (file == null || !head.isAtStartOf(number + 1)) {
+            return false;
+        }
+        Archive archive = file.archive();
+        return archive == null
+                ? file.state() == TapeFile.State.DAMAGED
+                : archive.place().id() == place.id();
     }
 
     private MemorySegment bytesAt(Place place, long offset, int length) throws IOException {

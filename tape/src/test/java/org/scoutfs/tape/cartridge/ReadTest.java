@@ -3,6 +3,7 @@ package org.scoutfs.tape.cartridge;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.scoutfs.tape.cartridge.TapeFile.State.DAMAGED;
 import static org.scoutfs.tape.cartridge.TapeFile.State.SOUND;
 
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -152,6 +154,23 @@ class ReadTest {
                     assertThat(found.get(i).archive()).isEqualTo(damaged.confirmed.get(i));
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"header", "filemark", "header without LOCATE"})
+    void aScanThatBeginsBehindADamagedArchiveFindsTheLaterOnes(String damage) throws IOException {
+        bench.label().writeArchives(4);
+        Place after = bench.confirmed.get(1).place();
+        bench.tape.damage(after.position() + (damage.equals("filemark") ? after.blocks() : 0));
+        if (damage.endsWith("LOCATE")) {
+            bench.device.refuse(SimulatedDrive.LOCATE_10, SimulatedDrive.LOCATE_16);
+        }
+        List<TapeFile> found = new ArrayList<>();
+        Throwable failure = catchThrowable(() -> bench.cartridge.scan(after, found::add));
+        assertThat(found).map(TapeFile::archive).isEqualTo(bench.confirmed.subList(2, 4));
+        if (damage.startsWith("header")) {
+            assertThat(failure).isInstanceOf(TapeException.class);
         }
     }
 

@@ -125,9 +125,13 @@ final class TapeLayout implements Layout {
         for (TapePiece piece : find(place).pieces) {
             CartridgeRecord cartridge = data.cartridgeOf(piece.address());
             if (cartridge == null || !cartridge.isTrusted()) {
+                boolean unseen = cartridge != null && cartridge.state() == CartridgeRecord.State.UNSEEN;
                 throw new RejectedObjectException(
                         "its copy is on the cartridge " + piece.address().barcode()
-                                + ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs tape repack'");
+                                + (unseen
+                                        ? ", which the rebuild has not read to its end: run 'scoutfs tape rebuild'"
+                                        : ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs tape"
+                                                + " repack'"));
             }
         }
     }

@@ -164,7 +164,8 @@ final class TapeBatch implements AutoCloseable {
             return files.interrupted();
         }
         if (state.offline() == 0 || open.offline(0, state.size()).isEmpty()) {
-            return add(writer, file, state, TapeContents.of(open, state, file.item, buffer, stop));
+            return add(
+                    writer, file, state, TapeContents.of(staging.driveReads(), open, state, file.item, buffer, stop));
         }
         Sources.Source source;
         try {

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.stage.DriveReads;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Contents;
 
@@ -108,23 +110,45 @@ abstract class TapeContents implements Contents {
 
     /** An open file. Its failures are the causes of those that this throws. */
     static TapeContents of(
-            VolumeFile file, VolumeFile.State state, TapeQueue.Item item, MemorySegment buffer, BooleanSupplier stop) {
+            DriveReads reads,
+            VolumeFile file,
+            VolumeFile.State state,
+            TapeQueue.Item item,
+            MemorySegment buffer,
+            BooleanSupplier stop) {
         return new TapeContents(state.size(), item.summed(), buffer, stop) {
             @Override
             MemorySegment readPart(long number, MemorySegment into) throws IOException {
                 long bytes = Math.min(PART, size - number * PART);
+                requireOnline();
                 try {
-                    if (!file.readFully(number * PART, into, bytes)) {
+                    if (!reads.readFully(item.ino(), file, number * PART, into, bytes)) {
                         throw new ChangedException();
                     }
                 } catch (FsException e) {
+                    if (e.errno() == Errno.EIO) {
+                        requireOnline();
+                    }
                     throw new IOException(Failures.line(e), e);
                 }
                 return into.asSlice(0, bytes);
             }
 
+            // It may have been released since it was opened, and its recall may need the writer's drive.
+            private void requireOnline() throws IOException {
+                try {
+                    if (file.state().offline() > state.offline()) {
+                        throw new ChangedException();
+                    }
+                } catch (FsException e) {
+                    throw new IOException(Failures.line(e), e);
+                }
+            }
+
             @Override
             long nextStored(long offset) throws IOException {
+                // seeking waits behind a program that waits to change it
+                requireOnline();
                 try {
                     long data = file.nextData(offset);
                     return data < 0 ? size : data;

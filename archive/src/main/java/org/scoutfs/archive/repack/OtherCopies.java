@@ -85,7 +85,9 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
 
     private boolean isOnline(VolumeFile open, Member.Part part, MemorySegment to) throws FsException {
         try {
-            return open.readFully(part.number() * member.partBytes(), to, member.bytesOf(part)) && matches(part, to);
+            return staging.driveReads()
+                            .readFully(ino, open, part.number() * member.partBytes(), to, member.bytesOf(part))
+                    && matches(part, to);
         } catch (FsException e) {
             if (e.errno() != Errno.EIO) {
                 throw e;

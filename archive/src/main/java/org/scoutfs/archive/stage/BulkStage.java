@@ -40,6 +40,7 @@ public final class BulkStage implements AutoCloseable {
     private final Volume volume;
     private final AgentLog log;
     private final Staging staging;
+    private final MissingAgents agents;
     private final FileRun run;
     private final Workers threads;
     private final List<Named> batch = new ArrayList<>();
@@ -53,6 +54,7 @@ public final class BulkStage implements AutoCloseable {
         this.volume = volume;
         this.log = log;
         this.staging = new Staging(volume, sources, host.clock(), log, () -> false);
+        this.agents = new MissingAgents(host.clock());
         this.run = new FileRun(volume, host.clock(), log, this::stage);
         this.threads = new Workers("archive-stage", THREADS, host.threads()::platform);
     }
@@ -108,7 +110,9 @@ public final class BulkStage implements AutoCloseable {
             staging.stageNow(ino);
         } catch (OnTapeException e) {
             for (ArchiveStore store : staging.sources().stores()) {
-                if (requested && store.id() == e.store() && !(Ownership.isOwner(volume, store) && store.isLocked())) {
+                if (requested
+                        && store.id() == e.store()
+                        && (!Ownership.isOwner(volume, store) || agents.isMissing(store))) {
                     volume.sync();
                     throw new IOException(
                             "files on tape are requested, and come when an agent of this volume runs on "

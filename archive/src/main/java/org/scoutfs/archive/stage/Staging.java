@@ -35,6 +35,7 @@ public final class Staging {
     final TapeRequests tapeRequests;
 
     private final Sources sources;
+    private final DriveReads driveReads;
     private volatile @Nullable VolumeIndexes indexes;
     private volatile boolean indexesKnown;
 
@@ -48,6 +49,7 @@ public final class Staging {
         this.space = new StageSpace(volume, clock);
         this.requested = ConcurrentHashMap.newKeySet();
         this.tapeRequests = new TapeRequests(clock);
+        this.driveReads = new DriveReads(volume);
         this.small = new SmallStaging(this);
     }
 
@@ -61,6 +63,7 @@ public final class Staging {
         this.space = others.space;
         this.requested = others.requested;
         this.tapeRequests = others.tapeRequests;
+        this.driveReads = others.driveReads;
         this.indexes = others.indexes;
         this.indexesKnown = others.indexesKnown;
         this.small = new SmallStaging(this);
@@ -90,6 +93,10 @@ public final class Staging {
 
     OfflineFile offline(FileFacts file) {
         return OfflineFile.of(file, sources.stores());
+    }
+
+    public DriveReads driveReads() {
+        return driveReads;
     }
 
     public Sources sources() {

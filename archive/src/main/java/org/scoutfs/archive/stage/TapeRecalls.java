@@ -91,6 +91,7 @@ public final class TapeRecalls {
 
     /** @return whether files are being read, or will be without an administrator */
     public boolean poll() throws FsException, IOException {
+        staging.driveReads().poll();
         if (staging.clock.nanoTime() - reviewedNanos >= REVIEW_NANOS) {
             reviewedNanos = staging.clock.nanoTime();
             review();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.stage.MissingAgents;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -16,11 +17,13 @@ final class TapeWaits {
     private static final long TIMEOUT_HOURS = 2;
 
     private final Staging staging;
+    private final MissingAgents agents;
     private final Set<Long> requested = new HashSet<>();
     private long progressNanos;
 
     TapeWaits(Staging staging) {
         this.staging = staging;
+        this.agents = new MissingAgents(staging.clock());
     }
 
     /** @throws DamagedObjectException if it is no use to wait for the file */
@@ -32,7 +35,7 @@ final class TapeWaits {
         String requestStays =
                 "it was requested from the cartridge " + where.address().barcode() + ", but ";
         for (ArchiveStore store : staging.sources().stores()) {
-            if (store.id() == where.store() && !store.isLocked()) {
+            if (store.id() == where.store() && agents.isMissing(store)) {
                 throw new DamagedObjectException(
                         requestStays + "no agent runs on the host with the drives; start it, and repeat this");
             }

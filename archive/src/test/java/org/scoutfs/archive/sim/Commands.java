@@ -54,7 +54,11 @@ final class Commands {
                 boolean otherHistory = name.equals("prune")
                         && e.getMessage().contains("is not pruned, since the volume went back")
                         && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));
-                if (!process.isKilled() && !process.hasMetFault && !releasedMeanwhile && !damage && !otherHistory) {
+                boolean noAgent = name.equals("stage")
+                        && process.hasMetIdleDrives
+                        && e.getMessage().startsWith("files on tape are requested, and come when an agent");
+                boolean excused = releasedMeanwhile || damage || otherHistory || noAgent;
+                if (!process.isKilled() && !process.hasMetFault && !excused) {
                     world.found(new AssertionError(name + " fails without a fault", e));
                 }
                 throw e;

@@ -33,6 +33,9 @@ final class ProcessLife {
     /** Whether a request of it has failed by a fault of a store. */
     boolean hasMetFault;
 
+    /** Whether it has asked for the lock of a tape store while no process had it, and so the drives. */
+    boolean hasMetIdleDrives;
+
     /** They have threads. */
     final List<CommittedChanges> opened = new ArrayList<>();
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.LargeName;
 
 /** A {@link SimulatedStore} as one process has it, by the contract of {@link ObjectStorage}. */
@@ -264,6 +265,9 @@ final class StoreClient implements ObjectStorage {
     @Override
     public boolean isLocked(String name) throws IOException {
         request("lock", name);
+        if (process != null && store instanceof TapeStore && name.equals(ArchiveStore.LOCK)) {
+            process.hasMetIdleDrives |= store.archiver() == null;
+        }
         return store.locks.containsKey(name) && !store.locks.get(name).isEnded();
     }
 

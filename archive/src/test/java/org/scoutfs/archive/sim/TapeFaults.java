@@ -145,7 +145,10 @@ final class TapeFaults {
     private void setRecordBack() throws IOException {
         TapeStore store = world.any(room.tapeStores());
         String barcode = anyCartridge().barcode();
-        List<CartridgeRecord> records = store.records.get(barcode);
+        // no backup is made within a rebuild; its records would need another one
+        List<CartridgeRecord> records = store.records.getOrDefault(barcode, List.of()).stream()
+                .filter(record -> record.state() != CartridgeRecord.State.UNSEEN)
+                .toList();
         if (store.record(barcode) != null && records.size() > 1) {
             life.machines.getFirst().processes.forEach(ProcessLife::kill);
             store.data().cartridges().put(world.any(records));

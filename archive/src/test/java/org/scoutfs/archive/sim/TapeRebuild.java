@@ -11,6 +11,7 @@ import org.scoutfs.archive.rebuild.FromTape;
 import org.scoutfs.archive.rebuild.Rebuild;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.error.FsException;
 
 /**
@@ -65,10 +66,24 @@ final class TapeRebuild {
                 }
             }
             StoredTree.checkAll(world, store);
+            if (store.objects.info(NewStore.MARK) == null) {
+                leaveOut(store, command);
+            }
             store.momentOnTape = 0;
         }
         world.count(Event.WARM_PLACE_REBUILT);
         return true;
+    }
+
+    /** It has got no catalog, though another store has. A restore goes on without a place that is no store. */
+    private void leaveOut(TapeStore store, ProcessLife command) {
+        world.require(
+                command.said().contains(store.data().store() + " that were read have no complete catalog")
+                        && (world.damaged || store.momentOnTape == 0),
+                "the rebuild leaves out %s: %s",
+                store,
+                command.said());
+        world.stores = world.stores.stream().filter(other -> other != store).toList();
     }
 
     /** A state that prune had removed has come back, and repack may have erased its copies. */

@@ -92,7 +92,9 @@ final class VolumeLife implements AutoCloseable {
     void await(ProcessLife command) {
         await(command.role + " ends", command::isEnded);
         if (command.failure() != null) {
-            throw new AssertionError(command.role + " fails: " + command.said(), command.failure());
+            throw new AssertionError(
+                    command.role + " fails with " + command.failure() + ", after: " + command.said(),
+                    command.failure());
         }
     }
 

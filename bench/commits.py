@@ -11,7 +11,7 @@ import statistics
 import tempfile
 import time
 
-from peers import change
+from ratios import change
 
 COMMITS = 10
 

@@ -1,100 +1,24 @@
 #!/usr/bin/env python3
 """What whole programs, streams and durable writes achieve in several directories, in turns; the last step of peers.sh.
 
-The first directory is what the others are compared with. Prints a Markdown table of medians of the ratios of each round. For each NAME
-that has a NAME_before beside it, a second table has the ratios of the two.
+The first directory is what the others are compared with. Prints the tables of ratios.py.
 """
 
 import argparse
-import math
 import os
 import random
-import re
 import shutil
-import statistics
 import subprocess
 import tempfile
 import time
 
 import durable
+from ratios import Results
 
-# what is measured: title, unit
-ROWS = {
-    "create": ("create an empty file", "op/s"),
-    "stat": ("`stat`, cached", "op/s"),
-    "write-4k": ("create a file of 4 KiB", "op/s"),
-    "overwrite-4k": ("overwrite 4 KiB", "op/s"),
-    "read-4k": ("read 4 KiB, cached", "op/s"),
-    "rename": ("rename", "op/s"),
-    "unlink": ("unlink an empty file", "op/s"),
-    "unlink-4k": ("unlink a file of 4 KiB", "op/s"),
-    "cp-r": ("`cp -r` of a tree", "files/s"),
-    "find": ("`find -size`", "files/s"),
-    "tar": ("`tar`, reading", "files/s"),
-    "git-status": ("`git status`", "files/s"),
-    "rm-r": ("`rm -r`", "files/s"),
-    "write": ("write a stream, `fsync`", "MiB/s"),
-    "read": ("read a stream, not cached", "MiB/s"),
-    "fdatasync": ("overwrite 4 KiB, `fdatasync`", "op/s"),
-    "fsync": ("new file of 4 KiB, `fsync`", "op/s"),
-}
 DURABLE = {"fdatasync": "overwrite 4 KiB, fdatasync", "fsync": "new file, 4 KiB, fsync"}
-BEFORE = "_before"
 MIB = 1 << 20
 SEED = 1
-
-
-class Results:
-    """Rates by row and contender, one of each round."""
-
-    def __init__(self, names):
-        self.names = names
-        self.rates = {}
-
-    def add(self, row, name, rate):
-        self.rates.setdefault(row, {}).setdefault(name, []).append(rate)
-
-    def read(self, lines):
-        """The workload's lines of rates, from its first counted round on."""
-        counted = False
-        for line in lines:
-            counted = counted or line.startswith("round ")
-            words = re.fullmatch(r"  (\S+) +(\S+) +([\d,.]+)\n", line)
-            if counted and words:
-                self.add(words[1], words[2], float(words[3].replace(",", "")))
-
-    def table(self):
-        base, *others = self.names
-        yield ["", "Unit", base] + others
-        yield ["---", "---"] + ["---:"] * len(self.names)
-        for row, (title, unit) in ROWS.items():
-            rates = self.rates.get(row)
-            if rates:
-                cells = [title, unit, "{:,.0f}".format(statistics.median(rates[base]))]
-                yield cells + [ratio(rates.get(name), rates[base]) for name in others]
-
-    def changes(self):
-        """The same for each contender over its namesake of before; nothing if there is none."""
-        names = [name for name in self.names if name + BEFORE in self.names]
-        if names:
-            yield ["Now / before (95 % interval)"] + names
-            yield ["---"] + ["---:"] * len(names)
-        for row, rates in self.rates.items() if names else []:
-            yield [ROWS[row][0]] + [change(rates[name], rates[name + BEFORE]) for name in names]
-
-
-def change(rates, bases):
-    """The median of the rounds' ratios, and the two of them between which the true median lies."""
-    ratios = sorted(rate / base for rate, base in zip(rates, bases))
-    outside = max(0, math.floor((len(ratios) - 1.96 * math.sqrt(len(ratios)) - 1) / 2))
-    return "%.2f (%.2f to %.2f)" % (statistics.median(ratios), ratios[outside], ratios[-1 - outside])
-
-
-def ratio(rates, bases):
-    if not rates:
-        return "-"
-    value = statistics.median(rate / base for rate, base in zip(rates, bases))
-    return "%.3f" % value if value < 0.1 else "%.2f" % value
+SLOW_ROUNDS = 3
 
 
 def make_tree(place, files):
@@ -165,6 +89,22 @@ def measure(directory, source, files, options):
             yield row, durable.rate(durable.CASES[case], place, 1, options.seconds)
 
 
+def one_round(number: int, contenders: list[list[str]], source: str, files: int, options: argparse.Namespace, results: Results) -> None:
+    """Row by row, so that those who are compared run within seconds of each other."""
+    # What ran just before decides how fast memory is given out, so each turn has another order.
+    order = random.Random(number)
+    running = {name: measure(directory, source, files, options) for name, directory in contenders}
+    results.next_round()
+    while running:
+        for name in order.sample(sorted(running), len(running)):
+            step = next(running[name], None)
+            if step is None:
+                del running[name]
+            else:
+                print("  %-14s %-12s %12s" % (step[0], name, "{:,.1f}".format(step[1])), flush=True)
+                results.add(step[0], name, step[1])
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rates", metavar="FILE", help="what the workload printed, for the same table")
@@ -173,6 +113,7 @@ def main():
     parser.add_argument("--mib", type=int, default=256, help="of the stream")
     parser.add_argument("--seconds", type=float, default=2, help="of each measurement of durable writes")
     parser.add_argument("--budget", type=float, metavar="SECONDS", help="begin no round that would not end within")
+    parser.add_argument("--slow", action="append", default=[], metavar="NAME", help="takes part in the first three rounds only")
     parser.add_argument("contenders", nargs="+", metavar="NAME=DIRECTORY")
     options = parser.parse_args()
     contenders = [contender.split("=", 1) for contender in options.contenders]
@@ -185,6 +126,9 @@ def main():
         make_tree(source, options.files)
         files = sum(len(names) for _, _, names in os.walk(source))
         begin = time.monotonic()
+        fast = [contender for contender in contenders if contender[0] not in options.slow]
+        print("warm-up, not counted")
+        one_round(0, fast, source, files, options, Results([]))
         longest = 0
         for number in range(options.rounds):
             spent = time.monotonic() - begin
@@ -192,18 +136,11 @@ def main():
                 print("no time for more than %d rounds of %d" % (number, options.rounds))
                 break
             print("round %d of %d" % (number + 1, options.rounds))
-            # What ran just before decides how fast memory is given out, so each round has another order.
-            for name, directory in random.Random(number).sample(contenders, len(contenders)):
-                for row, rate in measure(directory, source, files, options):
-                    print("  %-14s %-12s %12s" % (row, name, "{:,.1f}".format(rate)), flush=True)
-                    results.add(row, name, rate)
+            one_round(number, contenders if number < SLOW_ROUNDS else fast, source, files, options, results)
             longest = max(longest, time.monotonic() - begin - spent)
     finally:
         shutil.rmtree(source)
-    for table in filter(None, [list(results.table()), list(results.changes())]):
-        print()
-        for cells in table:
-            print("| " + " | ".join(cells) + " |")
+    results.report()
 
 
 if __name__ == "__main__":

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # Compares file systems on one machine: ext4, the C pass-through file system that libfuse brings as an example, GlusterFS with one
-# brick, MooseFS with one chunk server, scoutfs, and scoutfs mounted with the options exclusive and only_root. Prints a Markdown table of ratios to ext4.
-# Needs root.
+# brick, MooseFS with one chunk server, scoutfs, and scoutfs mounted with the options exclusive and only_root. Prints a Markdown table of ratios to ext4
+# with their spread, and one of how far two mounts of this build differ. Needs root.
 #
 #   bench/peers.sh [--quick] [--only-local | --only-ours] [--rounds N] [--no-install] [--before SCOUTFS]
 #
-#   --quick        small trees and three short rounds: less than two minutes
-#   --only-local   without GlusterFS and MooseFS; with --quick the others get more files and rounds, in three minutes
+#   --quick        small trees and three short rounds, to see that it works: its figures do not repeat
+#   --only-local   without GlusterFS and MooseFS
 #   --only-ours    without the pass-through, too
-#   --rounds N     medians are of so many, default 5
-#   --before SCOUTFS  also two mounts of another build, by the path of its command, and a table of what has changed since
+#   --rounds N     medians are of so many, default 21; GlusterFS and MooseFS run in three
+#   --before SCOUTFS  also two mounts of another build, by the path of its command, to show what has changed since
 #   --no-install   do not install missing Debian packages; what needs them is left out
 #
 # All store on one disk: scoutfs on two loop devices, ext4 on a third, and the others in directories of that ext4. The pass-through
@@ -19,11 +19,11 @@ set -euo pipefail
 
 source "$(dirname -- "${BASH_SOURCE[0]}")/private.sh"
 
-rounds=5 files=10000 tree=10000 mib=512 seconds=2 limit=3600 install=1 quick= clusters=1 passing=1 before=
+rounds=21 files=2000 tree=1500 mib=256 seconds=0.25 limit=1200 install=1 clusters=1 passing=1 before=
 arguments=("$@")
 while (($#)); do
     case $1 in
-        --quick) quick=1 rounds=3 files=500 tree=500 mib=64 seconds=0.3 limit=115 ;;
+        --quick) rounds=3 files=500 tree=500 mib=64 limit=240 ;;
         --only-local) clusters= ;;
         --only-ours) clusters= passing= ;;
         --rounds) rounds=${2:?--rounds wants a number} && shift ;;
@@ -34,10 +34,6 @@ while (($#)); do
     esac
     shift
 done
-if [[ -n $quick && -z $clusters ]]; then
-    files=3000 tree=1000 seconds=0.5 limit=170
-    ((rounds != 3)) || rounds=7
-fi
 if [[ -n $before ]]; then
     limit=$((2 * limit))
 fi
@@ -45,8 +41,8 @@ if [[ ! $rounds =~ ^[1-9][0-9]*$ ]]; then
     echo "$0: --rounds wants a number from 1 on, not '$rounds'" >&2
     exit 2
 fi
-if ((rounds > 7)); then
-    limit=$((limit * rounds / 7))
+if ((rounds > 21)); then
+    limit=$((limit * rounds / 21))
 fi
 
 # command or file:package
@@ -84,6 +80,7 @@ fi
 enter_private "$limit" "${arguments[@]}"
 
 contenders=("ext4=$work/ext4")
+slow=()
 
 left_out() {
     echo "left out: $1: $2" >&2
@@ -141,7 +138,7 @@ glusterfs() {
         gluster --mode=script volume start peers
         mount -t glusterfs "$(hostname):/peers" "$work/glusterfs"
     } > "$work/glusterfs.log" 2>&1 && appears "$work/glusterfs"; then
-        contenders+=("glusterfs=$work/glusterfs")
+        slow+=("glusterfs=$work/glusterfs")
     else
         left_out GlusterFS "$(grep -v '^$' "$work/glusterfs.log" | tail -n 1)"
     fi
@@ -191,7 +188,7 @@ END
         done
         rm "$work/moosefs/ready"
     } > "$dir/log" 2>&1 && appears "$work/moosefs"; then
-        contenders+=("moosefs=$work/moosefs")
+        slow+=("moosefs=$work/moosefs")
     else
         left_out MooseFS "$(grep -v '^$' "$dir/log" | tail -n 1)"
     fi
@@ -218,6 +215,7 @@ if [[ -n $clusters ]]; then
     moosefs
 fi
 ours=("scoutfs=$work/scoutfs")
+another scoutfs_again "$scoutfs" "" 42004
 # As the pass-through is mounted: no other host could have it, only the user who mounted gets in, and the kernel checks no permissions.
 another exclusive "$scoutfs" exclusive,only_root, 42001
 if [[ -n $before ]]; then
@@ -230,4 +228,9 @@ contenders+=("${ours[@]}")
 phases=create,stat,rename,unlink,overwrite-4k,read-4k,unlink-4k
 workload --files 15000 --rounds 1 --no-warm-up --phases "$phases" "${ours[@]/#/--dir=}" > "$work/warm-up"
 workload --files "$files" --rounds "$rounds" --phases "$phases" --baseline ext4 "${contenders[@]/#/--dir=}" | tee "$work/rates"
-"$root/bench/peers.py" --budget $((limit - 5 - SECONDS)) --rates "$work/rates" --rounds "$rounds" --files "$tree" --mib "$mib" --seconds "$seconds" "${contenders[@]}"
+if ((${#slow[@]})); then
+    workload --files 500 --rounds 3 --phases "$phases" --dir "${contenders[0]}" "${slow[@]/#/--dir=}" | tee -a "$work/rates"
+fi
+names=("${slow[@]%%=*}")
+"$root/bench/peers.py" --budget $((limit - 5 - SECONDS)) --rates "$work/rates" --rounds "$rounds" --files "$tree" --mib "$mib" --seconds "$seconds" \
+    "${names[@]/#/--slow=}" "${contenders[@]}" "${slow[@]}"

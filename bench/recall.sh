@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Recalls released files of 4 KiB from a MinIO server on the same machine, beside 'restic restore' of the same tree from the same server, and prints
+# Stores files in a MinIO server on the same machine and recalls them, beside 'restic backup' and 'restic restore' of the same tree, and prints
 # seconds, files per second and the processor time of all its processes. Needs root, FUSE, minio and restic.
 #
-#   bench/recall.sh [FILES [STEP...]]      default: 100000 and the steps restic verify stage grep request fairness
+#   bench/recall.sh [FILES [STEP...]]      default: 100000 and the steps restic verify stage grep request fairness restic-volume
 #                                          The step online reads the files without recalls, and so warms the caches for grep.
 #
-#   MINIO   the program of the server, default: minio on the PATH
+#   BENCH_KIB   size of each file, default 4
+#   MINIO       the program of the server, default: minio on the PATH
 #
 # and the variables of private.sh. Times include the start of each command. One mount serves all steps.
 # The steps request and fairness run the command as other users, who must be able to read it.
@@ -18,7 +19,7 @@ enter_private 3600 "$@"
 
 files=${1:-100000}
 steps=" ${*:2} "
-[[ $# -gt 1 ]] || steps=" restic verify stage grep request fairness "
+[[ $# -gt 1 ]] || steps=" restic verify stage grep request fairness restic-volume "
 mnt=$work/mnt
 store=(-p "$mnt" --store s3://bench/files --endpoint http://127.0.0.1:9000)
 export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=benchbench AWS_EC2_METADATA_DISABLED=true
@@ -76,17 +77,18 @@ MINIO_ROOT_USER=bench MINIO_ROOT_PASSWORD=benchbench MINIO_UPDATE=off MINIO_BROW
 truncate -s 64G "$work/meta.img" "$work/data.img"
 "$scoutfs" mkfs -Q 0,127.0.0.1,42000 "$work/meta.img" "$work/data.img" > /dev/null
 "$scoutfs" mount -o "metadev_path=$work/meta.img,quorum_slot_nr=0" --log "$work/daemon.log" "$work/data.img" "$mnt" > /dev/null
-python3 - "$files" > "$work/files.tar" << 'EOF'
+python3 - "$files" "${BENCH_KIB:-4}" > "$work/files.tar" << 'EOF'
 import io, os, sys, tarfile
 with tarfile.open(fileobj=sys.stdout.buffer, mode="w|") as tar:
     names = [("files/%04d/%07d" % (i // 1000, i), 1000) for i in range(int(sys.argv[1]))]
     for name, uid in names + [("other/%d/file" % i, 2000) for i in range(3)]:
         file = tarfile.TarInfo(name)
-        file.size, file.uid = 4096, uid
-        tar.addfile(file, io.BytesIO(os.urandom(4096)))
+        file.size, file.uid = int(sys.argv[2]) * 1024 if uid == 1000 else 4096, uid
+        tar.addfile(file, io.BytesIO(os.urandom(file.size)))
 EOF
 "$scoutfs" copy - "$mnt/" < "$work/files.tar" > /dev/null
 quiet "$scoutfs" archive init "${store[@]}"
+sync
 measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once --catalog-interval 0
 
 if wanted restic; then
@@ -94,7 +96,9 @@ if wanted restic; then
     # Not of the mount: the kernel would have the names and pages of all files in the steps that follow.
     mkdir "$work/plain"
     tar -xf "$work/files.tar" -C "$work/plain" files
-    quiet restic backup "$work/plain/files"
+    sync -f "$work"
+    measure "restic backup" restic backup "$work/plain/files"
+    sync -f "$work"
     measure "restic restore, to local disk" restic restore latest --target "$work/restored"
     rm -rf "$work/restored" "$work/plain"
     sync -f "$work"
@@ -137,6 +141,6 @@ if wanted fairness; then
     stop_agent
 fi
 # last, since no agent is to archive these
-if wanted restic; then
+if wanted restic && wanted restic-volume; then
     measure "restic restore, into the volume" restic restore latest --target "$mnt/restored"
 fi

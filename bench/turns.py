@@ -10,7 +10,7 @@ import random
 import tempfile
 import time
 
-from peers import ROWS, change
+from ratios import ROWS, change
 
 FILES = 100
 BLOCK = b"t" * 4096

@@ -1,4 +1,4 @@
-/** What the tests of all modules share: how they are skipped, and what a failure shows. */
+/** What the tests of all modules share: how they are skipped, how long they wait, and what a failure shows. */
 @NullMarked
 package org.scoutfs.testing;
 

@@ -26,8 +26,8 @@ public final class RebuildOptions {
             names = "--id",
             paramLabel = "ID",
             converter = Id.class,
-            description = "Rebuild the store with this id, if the library has cartridges of more stores than there are"
-                    + " places. Give one for each --store.")
+            description = "Rebuild the store with this id. Give one for each --store, in the same order. Default: the"
+                    + " stores in the library, in the order of their ids.")
     private List<String> ids = List.of();
 
     static final class Id implements ITypeConverter<String> {

@@ -3,6 +3,7 @@ package org.scoutfs.archive.rebuild;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -62,16 +63,18 @@ public final class Assignment {
         return places;
     }
 
+    /** The first few in brackets: people know a store by its barcodes, not by its id. */
+    static String some(Collection<String> barcodes) {
+        return "(" + barcodes.stream().sorted().limit(SHOWN_BARCODES).collect(Collectors.joining(" "))
+                + (barcodes.size() > SHOWN_BARCODES ? " and " + (barcodes.size() - SHOWN_BARCODES) + " more)" : ")");
+    }
+
     private static String mismatch(SortedMap<String, SortedSet<String>> stores, int places) {
         if (stores.isEmpty()) {
             return "the library has no cartridge of a store that lacks a place: insert one";
         }
         String list = stores.entrySet().stream()
-                .map(store -> store.getKey() + " ("
-                        + store.getValue().stream().limit(SHOWN_BARCODES).collect(Collectors.joining(" "))
-                        + (store.getValue().size() > SHOWN_BARCODES
-                                ? " and " + (store.getValue().size() - SHOWN_BARCODES) + " more)"
-                                : ")"))
+                .map(store -> store.getKey() + " " + some(store.getValue()))
                 .collect(Collectors.joining(", "));
         return "the library has cartridges of " + Counted.of(stores.size(), "store") + ", for "
                 + Counted.of(places, "empty place") + ": " + list

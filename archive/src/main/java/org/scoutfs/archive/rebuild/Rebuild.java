@@ -247,12 +247,15 @@ public final class Rebuild {
                 .filter(record -> record.state() == State.UNSEEN)
                 .map(CartridgeRecord::barcode)
                 .toList();
-        long known = all.stream()
+        List<String> known = all.stream()
                 .filter(record -> record.state().compareTo(State.UNSEEN) < 0)
-                .count();
+                .map(CartridgeRecord::barcode)
+                .toList();
         Catalog catalog = new Catalog(place.storage, host.clock());
         List<CatalogState> states = catalog.states();
-        watch.line(place.storage.location() + " has the store " + place.id() + " with " + Counted.of(known, "cartridge")
+        watch.line(place.storage.location() + " has the store " + place.id() + " with "
+                + Counted.of(known.size(), "cartridge")
+                + (known.isEmpty() ? "" : " " + Assignment.some(known))
                 + (inUse
                         ? "; its catalog is in use, and stays as it is"
                         : " and " + Counted.of(states.size(), "state")

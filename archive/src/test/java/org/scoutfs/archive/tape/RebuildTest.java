@@ -127,7 +127,10 @@ class RebuildTest {
             assertThat(site.places.getFirst()).doesNotExist();
             site.places.add(second);
             assertThat(rebuild())
-                    .contains("with 3 cartridges", "newer than that state: 0 files")
+                    .contains(
+                            site.places.getFirst() + " has the store 000000000000000c with 3 cartridges (A0 A1 A2)",
+                            second + " has the store 000000000000000e with 1 cartridge (B0)",
+                            "newer than that state: 0 files")
                     .doesNotContain("not seen");
 
             assertThat(site.stores().getFirst().tape().cartridges().all()).isEqualTo(before);
@@ -140,6 +143,51 @@ class RebuildTest {
             site.start(0);
             site.assertRight(files);
             assertThat(site.lines.toString()).contains("rebuilt from its cartridges");
+        });
+    }
+
+    @Test
+    void idsChooseThePlacesOfTheStores() throws Exception {
+        run(2, () -> {
+            site.addStore("A", 1, 20 * MIB, SMALL);
+            site.addStore("B", 1, 20 * MIB, SMALL);
+            site.create("file", 10);
+            site.archive();
+            String a = record("A0").label().store();
+            String b = site.stores()
+                    .getLast()
+                    .tape()
+                    .cartridges()
+                    .get("B0")
+                    .label()
+                    .store();
+
+            for (List<String> ids : List.of(List.of(a, b), List.of(b, a))) {
+                losePlaces();
+                assertThat(rebuild(ids.toArray(String[]::new)))
+                        .contains(
+                                site.places.get(ids.indexOf(a)) + " has the store " + a + " with 1 cartridge (A0)",
+                                site.places.get(ids.indexOf(b)) + " has the store " + b + " with 1 cartridge (B0)");
+            }
+        });
+    }
+
+    @Test
+    void aRetiredCartridgeComesBackUnlessItWasExported() throws Exception {
+        run(1, () -> {
+            site.addStore("A", 2, 20 * MIB, SMALL);
+            site.create("early", 10);
+            site.archive();
+            site.stores().getFirst().tape().cartridges().retire(record("A0").label());
+            site.create("late", 10);
+            site.archive();
+
+            losePlaces();
+            assertThat(rebuild()).contains("with 2 cartridges (A0 A1)");
+
+            shelve("A0");
+            losePlaces();
+            assertThat(rebuild()).contains("with 1 cartridge (A1)").doesNotContain("A0");
         });
     }
 

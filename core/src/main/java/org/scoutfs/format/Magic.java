@@ -11,6 +11,8 @@ public final class Magic {
     public static final int SRCH_PARENT = 0xb23a2a05;
     /** An addition of this project: {@link SecretBlock}. */
     public static final int SECRET = 0x6d1f52c7;
+    /** In the place of {@link #SUPER} on the data device, until a restore has finished. No volume has it. */
+    public static final int UNFINISHED = 0x4f9b71e2;
 
     private Magic() {}
 

@@ -32,6 +32,11 @@ public final class SuperBlockCheck {
     public static List<String> problems(MemorySegment seg, long off) {
         List<String> problems = new ArrayList<>();
         BlockHeader header = BlockHeader.read(seg, off);
+        if (header.magic() == Magic.UNFINISHED) {
+            problems.add(
+                    "its restore has not finished, so files are missing: repeat 'scoutfs archive restore --force'");
+            return problems;
+        }
         if (header.magic() != Magic.SUPER) {
             problems.add("super block has invalid magic value 0x%08x, expected 0x%08x: not a scoutfs device"
                     .formatted(header.magic(), Magic.SUPER));

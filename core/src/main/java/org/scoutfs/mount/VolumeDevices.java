@@ -190,6 +190,12 @@ record VolumeDevices(
                                 + " bytes: no scoutfs volume; make one with 'scoutfs mkfs'");
             }
             device.read(VolumeLayout.SUPER_OFFSET, block);
+            if (BlockHeader.magic(block, 0) == Magic.UNFINISHED) {
+                throw new FsException(
+                        Errno.EINVAL,
+                        "'" + device.name() + "' belongs to a volume whose restore has not finished: wait for 'scoutfs"
+                                + " archive restore', or repeat it with --force if it has ended");
+            }
             List<String> problems = SuperBlockCheck.problems(block, 0);
             if (!problems.isEmpty()) {
                 boolean foreign = BlockHeader.magic(block, 0) != Magic.SUPER;

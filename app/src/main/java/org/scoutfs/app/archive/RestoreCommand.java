@@ -13,6 +13,7 @@ import org.scoutfs.app.bulk.EarlierFilesCommand;
 import org.scoutfs.app.offline.MkfsCommand;
 import org.scoutfs.app.offline.QuorumSlotText;
 import org.scoutfs.app.offline.SuperBlockCommands;
+import org.scoutfs.app.offline.UnfinishedDataDevice;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.report.AgentCount;
@@ -22,6 +23,7 @@ import org.scoutfs.archive.restore.RebuiltStores;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.restore.VolumeFromStore.Result;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -146,8 +148,21 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             description = "Permit devices of less than 64 GiB.")
     private boolean allowSmall;
 
-    /** Whether this command has made a volume on the devices. */
-    private boolean formatted;
+    private volatile Step step = Step.READING;
+
+    /** How far a volume is, and what to do if the command ends there. */
+    private enum Step {
+        READING("the volume is not restored: repeat the command"),
+        FILLING("the volume is incomplete and cannot be mounted: repeat the command with --force"),
+        HANDING_OVER("the volume is complete: mount it, and give it the stores with 'scoutfs archive adopt'"),
+        DONE("the volume is complete");
+
+        private final String advice;
+
+        Step(String advice) {
+            this.advice = advice;
+        }
+    }
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
@@ -173,6 +188,30 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                     fromTape == null ? "--id needs --from-tape" : "--json and --from-tape exclude each other");
         }
         LogSetup.onlyProblems();
+        if (one) {
+            return restore();
+        }
+        Thread onSignal = new Thread(() -> remark("interrupted; " + step.advice), "restore-signal");
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            return restore();
+        } finally {
+            if (remove(onSignal) && step == Step.FILLING) {
+                remark(step.advice);
+            }
+        }
+    }
+
+    /** @return false if it runs already */
+    private static boolean remove(Thread hook) {
+        try {
+            return Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
+
+    private int restore() throws FsException, IOException, InterruptedException {
         try (Host host = Host.system()) {
             if (fromTape != null) {
                 rebuild.rebuild(
@@ -238,7 +277,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     /** @param unstaged whether --stage has left files offline */
-    private record Made(long fsid, CatalogState state, SuperBlock former, Result result, boolean unstaged) {}
+    private record Made(
+            long fsid,
+            CatalogState state,
+            SuperBlock former,
+            Result result,
+            boolean unstaged,
+            List<String> ruleRemarks) {}
 
     private int restoreVolume(Host host, List<ArchiveStore> opened, Catalogs catalogs)
             throws FsException, InterruptedException {
@@ -253,6 +298,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             return fill(host, plan, former, log);
         });
         run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
+        UnfinishedDataDevice.finish(devices.getLast());
+        step = takeover == null ? Step.DONE : Step.HANDING_OVER;
         // Also of an open one: the lost volume may have been made secure after the restored state.
         log.plain(
                 made.former.isSecure()
@@ -265,6 +312,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 remark("when the missing stores are back, 'scoutfs archive adopt' gives them to the new volume");
             }
         }
+        step = Step.DONE;
+        made.ruleRemarks.forEach(this::remark);
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
         return made.unstaged || made.result.empty() + made.result.damaged() > 0 ? EarlierFilesCommand.KEPT : 0;
     }
@@ -288,12 +337,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 Handover.markSuccessor(volume, plan.stores().getFirst().fsid());
             }
             boolean unstaged = stage && !stageAll(host, volume, plan.stores(), log);
-            return new Made(mount.fsid(), plan.state(), former, result, unstaged);
+            List<String> ruleRemarks = RestoredRules.remarks(StoredRules.read(volume), plan.stores());
+            return new Made(mount.fsid(), plan.state(), former, result, unstaged, ruleRemarks);
         }
     }
 
     private Mount mount(Host host) throws FsException {
-        return Mount.open(
+        return UnfinishedDataDevice.mount(
                 host, devices.getFirst(), devices.getLast(), MountOptions.parse("quorum_slot_nr=0,exclusive"));
     }
 
@@ -334,7 +384,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 Long.toString(former.formatVersion()),
                 NameText.of(devices.getFirst()),
                 NameText.of(devices.getLast())));
-        if (force || formatted) {
+        if (force || step == Step.FILLING) {
             words.add("--force");
         }
         if (former.isSecure()) {
@@ -343,8 +393,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (allowSmall) {
             words.add("--allow-small-size");
         }
-        run(new MkfsCommand(), words);
-        formatted = true;
+        run(MkfsCommand.unfinished(), words);
+        step = Step.FILLING;
     }
 
     private List<String> quorumArguments(SuperBlock former) {

@@ -159,7 +159,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     }
 
     /** By its place, or by the id that {@code archive status} shows. */
-    private static @Nullable Long id(String name, List<ArchiveStore> stores) {
+    static @Nullable Long id(String name, List<ArchiveStore> stores) {
         for (ArchiveStore store : stores) {
             String place = store.location().replaceAll("\\?.*|/+$", "");
             if (name.replaceAll("\\?.*|/+$", "").equals(place)

@@ -94,6 +94,15 @@ public final class MkfsCommand extends OfflineCommand {
                             + " module cannot mount such a volume. See 'scoutfs secure'.")
     private boolean secure;
 
+    private boolean unfinished;
+
+    /** For a restore: see {@link UnfinishedDataDevice}. */
+    public static MkfsCommand unfinished() {
+        MkfsCommand command = new MkfsCommand();
+        command.unfinished = true;
+        return command;
+    }
+
     @Override
     public Integer call() throws FsException, IOException {
         if (slotTexts.isEmpty()) {
@@ -111,6 +120,7 @@ public final class MkfsCommand extends OfflineCommand {
                 FileDevice data = open("data", dataPath)) {
             devices = List.of(meta, data);
             if (!force) {
+                Signatures.checkNoRestore(data);
                 Signatures.checkEmpty(meta, err());
                 Signatures.checkEmpty(data, err());
             }
@@ -127,7 +137,11 @@ public final class MkfsCommand extends OfflineCommand {
             for (FileDevice device : devices) {
                 FormerEnd.clear(device);
             }
-            NewVolume.write(meta, data, parameters, secure ? NewSecret.generate() : null);
+            NewVolume.write(
+                    meta,
+                    unfinished ? new UnfinishedDataDevice(data) : data,
+                    parameters,
+                    secure ? NewSecret.generate() : null);
             VolumeSummary summary = new VolumeSummary(out(), "Created scoutfs filesystem:")
                     .devices(metaPath, dataPath)
                     .ids(parameters.fsid(), parameters.uuid())

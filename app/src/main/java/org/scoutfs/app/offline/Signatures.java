@@ -85,8 +85,20 @@ final class Signatures {
         checkNotForeign(device, err);
     }
 
+    /** @throws FsException EINVAL for an {@link UnfinishedDataDevice} */
+    static void checkNoRestore(BlockDevice device) throws FsException, IOException {
+        if (device.sizeBytes() >= VolumeLayout.SUPER_OFFSET + VolumeLayout.SMALL_BLOCK_SIZE
+                && BlockHeader.magic(OfflineDevices.superBytes(device), 0) == Magic.UNFINISHED) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    device.name() + ": belongs to a volume whose restore has not finished; use --force to overwrite it",
+                    new Advice("first make sure that 'scoutfs archive restore' no longer runs on another host"));
+        }
+    }
+
     /** As {@link #checkEmpty}, for a device that may have been part of a volume. */
     static void checkNotForeign(BlockDevice device, PrintWriter err) throws FsException, IOException {
+        checkNoRestore(device);
         String start = new String(start(device), StandardCharsets.ISO_8859_1);
         String found = known(start);
         if (found.isEmpty()) {

@@ -61,12 +61,8 @@ public final class StoredRules {
 
     /** @param value of the attribute */
     public static Rules decode(String value) throws BadRulesException {
-        Map<String, String> words = new HashMap<>();
         try {
-            for (String word : value.lines().findFirst().orElse("").split(" ")) {
-                String[] pair = word.split("=", 2);
-                words.put(URLDecoder.decode(pair[0], UTF_8), pair[pair.length - 1]);
-            }
+            Map<String, String> words = words(value);
             String id = words.getOrDefault("id", "");
             if (!id.matches("\\p{XDigit}{16}")) {
                 throw new BadRulesException(1, "'scoutfs archive rules --set' has not written it");
@@ -79,6 +75,30 @@ public final class StoredRules {
         } catch (IllegalArgumentException e) {
             throw new BadRulesException(1, "it is damaged: " + e.getMessage());
         }
+    }
+
+    /** The ids of the stores that the text names, by those names; none if the value is damaged. */
+    public static Map<String, Long> stores(String value) {
+        Map<String, Long> stores = new TreeMap<>();
+        try {
+            words(value).forEach((name, number) -> {
+                if (name.startsWith("store:")) {
+                    stores.put(name.substring("store:".length()), Long.valueOf(number));
+                }
+            });
+            return stores;
+        } catch (IllegalArgumentException e) {
+            return Map.of();
+        }
+    }
+
+    private static Map<String, String> words(String value) {
+        Map<String, String> words = new HashMap<>();
+        for (String word : value.lines().findFirst().orElse("").split(" ")) {
+            String[] pair = word.split("=", 2);
+            words.put(URLDecoder.decode(pair[0], UTF_8), pair[pair.length - 1]);
+        }
+        return words;
     }
 
     /** As it was given. */

@@ -97,6 +97,12 @@ public interface FileContents {
      */
     void dropPages(Inode inode);
 
+    /**
+     * The cluster lock of these inodes is being given up: drops their pages, which may have outlived the {@link Inode}.
+     * Must not wait either.
+     */
+    default void dropPages(long firstIno, long lastIno) {}
+
     /** What archive agents do with contents; ENOTTY where there is no archive. */
     default ArchiveContents archive() throws FsException {
         throw new FsException(Errno.ENOTTY);

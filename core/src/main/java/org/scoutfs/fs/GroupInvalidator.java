@@ -67,7 +67,9 @@ public final class GroupInvalidator implements LockInvalidator {
         LockRange range = lock.range();
         if (coversInodes(range)) {
             long first = range.start().first();
-            fs.inodes().forEachCached(first, first | VolumeLayout.LOCK_GROUP_SIZE - 1, this::uncover);
+            long last = first | VolumeLayout.LOCK_GROUP_SIZE - 1;
+            fs.inodes().forEachCached(first, last, this::uncover);
+            contents.dropPages(first, last);
         } else if (range.start().zone() == Zones.QUOTA) {
             quota.invalidate();
         }

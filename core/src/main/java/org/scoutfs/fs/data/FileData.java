@@ -162,6 +162,13 @@ public final class FileData implements FileContents, AutoCloseable {
         data.waits().wake(inode.ino());
     }
 
+    @Override
+    public void dropPages(long firstIno, long lastIno) {
+        for (long ino = firstIno; ino - lastIno <= 0; ino++) {
+            data.pages().drop(ino, 0, Long.MAX_VALUE);
+        }
+    }
+
     /**
      * Nothing is read from or written to the data device any more, and nobody waits for offline contents: ENOLINK. Does
      * not wait.

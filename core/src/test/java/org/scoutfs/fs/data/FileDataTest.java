@@ -23,6 +23,7 @@ import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
+import org.scoutfs.fs.InodeTable;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.TestClient;
@@ -292,6 +293,31 @@ class FileDataTest {
             vfs.write(file, MIB, bytes(1, 5000), false);
             assertThat(blocks.get()).isEqualTo(258 + 256 + 2);
         }
+        vfs.release(file);
+    }
+
+    @Test
+    void pagesGoWithTheLockAlsoIfTheirInodeHasLeftMemory() throws Exception {
+        OpenFile file = create("a", 0);
+        long ino = file.ino();
+        vfs.write(file, 0, bytes(1, 3), false);
+        vfs.release(file);
+        InodeTable inodes = client.vfs.fileSystem().context().inodes();
+        for (int i = 0; inodes.peek(ino) != null; i++) {
+            vfs.forget(
+                    vfs.mknod(ROOT, 1, ("f" + i).getBytes(UTF_8), Modes.S_IFREG, 0)
+                            .ino(),
+                    1);
+        }
+
+        try (TestClient other = volume.mountWithData()) {
+            OpenFile there = other.vfs.open(ROOT, ino, O_RDWR);
+            other.vfs.write(there, 0, bytes(2, 3), false);
+            other.vfs.release(there);
+        }
+
+        file = vfs.open(ROOT, ino, O_RDWR);
+        assertThat(read(file, 0, 10)).containsExactly(2, 2, 2);
         vfs.release(file);
     }
 

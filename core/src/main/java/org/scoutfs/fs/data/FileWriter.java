@@ -63,10 +63,10 @@ final class FileWriter {
     private int reserved;
 
     /**
-     * Nothing but new bytes: a crash before the next commit takes them away wherever they are, because the old size
-     * comes back. So they may stay in memory until then, whatever the flags say.
+     * Nothing but new bytes: a crash before the next commit takes them away wherever they are, because the old size and
+     * extents come back. So they may stay in memory until then, whatever the flags say.
      */
-    private boolean behindEnd;
+    private boolean onlyNew;
 
     private boolean direct;
     private boolean privilegesDropped;
@@ -103,10 +103,10 @@ final class FileWriter {
             data.waits().await(waiter);
         }
         Writeback writeback = data.pages().writeback();
-        if (behindEnd) {
+        if (onlyNew) {
             writeback.grown(ino, offset, offset + done);
         }
-        if ((openFlags & Modes.O_DIRECT) == 0 || behindEnd) {
+        if ((openFlags & Modes.O_DIRECT) == 0 || onlyNew) {
             writeback.balance();
         } else if (!direct) {
             writeback.writeRange(ino, offset >>> SHIFT, (offset + done - 1) >>> SHIFT);
@@ -168,6 +168,7 @@ final class FileWriter {
                     : data.offline(
                             item, ino, m.group(inode), 0, DataContext.lastBlock(item.size()), OfflineWaits.WRITE);
             if (waiter == null) {
+                chooseWay(m, item);
                 if (offset > item.size()) {
                     LastBlock.clearRest(data, m, inode);
                 }
@@ -220,11 +221,25 @@ final class FileWriter {
             // of.
             length = Math.clamp(item.size() - offset, 0, src.byteSize());
         }
-        behindEnd = offset >= item.size();
-        direct = (openFlags & Modes.O_DIRECT) != 0
-                && !behindEnd
-                && src.isNative()
-                && ((src.address() | offset | length) & (BLOCK - 1)) == 0;
+    }
+
+    private void chooseWay(Modification m, InodeItem item) throws FsException {
+        boolean wantsDirect = (openFlags & Modes.O_DIRECT) != 0;
+        onlyNew = offset >= item.size() || (wantsDirect && !meetsWrittenBlocks(m));
+        direct = wantsDirect && !onlyNew && src.isNative() && ((src.address() | offset | length) & (BLOCK - 1)) == 0;
+    }
+
+    private boolean meetsWrittenBlocks(Modification m) throws FsException {
+        long last = (offset + length - 1) >>> SHIFT;
+        Extents extents = data.extents(ino, m.group(inode));
+        FileExtent extent = extents.next(offset >>> SHIFT);
+        while (extent != null && extent.start() <= last) {
+            if (extent.isWritten()) {
+                return true;
+            }
+            extent = extent.end() > last ? null : extents.next(extent.end());
+        }
+        return false;
     }
 
     private void reserve(long at, long bytes) throws FsException {

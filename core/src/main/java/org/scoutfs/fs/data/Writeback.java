@@ -96,8 +96,8 @@ final class Writeback implements DirtyData {
     }
 
     /**
-     * A file was written from its end on. What it got up to the last boundary of 4 MiB will hardly change soon, so its
-     * way to the device begins: streams keep the device busy, and fsync has little left to write.
+     * A file got new bytes. What it got up to the last boundary of 4 MiB will hardly change soon, so its way to the
+     * device begins: streams keep the device busy, and fsync has little left to write.
      */
     void grown(long ino, long fromByte, long toByte) {
         long first = fromByte & -STREAM_BYTES;

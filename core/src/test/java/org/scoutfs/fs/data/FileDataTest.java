@@ -296,6 +296,39 @@ class FileDataTest {
         vfs.release(file);
     }
 
+    /** After a crash before the next commit such blocks read as zeros again, too. */
+    @Test
+    void directWritesIntoHolesAndAllocatedBlocksDoNotWaitForTheDevice() throws Exception {
+        volume.scribbleOnData(16 * MIB);
+        Counter blocks = client.vfs.fileSystem().context().counters().get("data_write_blocks");
+        OpenFile file = create("a", O_DIRECT);
+        vfs.fallocate(file, 0, 0, 2 * MIB);
+        truncate(file, 3 * MIB + 4096);
+        byte[] expected = new byte[(int) (3 * MIB + 4096)];
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment memory = arena.allocate(MIB, 4096).fill((byte) 1);
+            // Half of it is allocated, and half a hole.
+            vfs.write(file, 3 * MIB / 2, memory, false);
+            Arrays.fill(expected, (int) (3 * MIB / 2), (int) (5 * MIB / 2), (byte) 1);
+            assertThat(blocks.get()).isZero();
+            vfs.fdatasync(file.ino());
+            assertThat(blocks.get()).isEqualTo(256);
+
+            // Only its last block has contents.
+            vfs.write(file, MIB / 2 + 4096, memory.fill((byte) 2), false);
+            Arrays.fill(expected, (int) (MIB / 2 + 4096), (int) (3 * MIB / 2 + 4096), (byte) 2);
+            assertThat(blocks.get()).isEqualTo(512);
+        }
+        try (TestClient other = volume.mountWithData()) {
+            OpenFile there = other.vfs.open(ROOT, file.ino(), O_RDWR);
+            byte[] found = new byte[expected.length];
+            other.vfs.read(there, 0, MemorySegment.ofArray(found));
+            assertThat(Arrays.mismatch(found, expected)).isEqualTo(-1);
+            other.vfs.release(there);
+        }
+        vfs.release(file);
+    }
+
     @Test
     void pagesGoWithTheLockAlsoIfTheirInodeHasLeftMemory() throws Exception {
         OpenFile file = create("a", 0);

@@ -217,7 +217,7 @@ public record FuseOptions(
     /** Everything as a cluster mount wants it, on a plain (not block device) mount. */
     public static FuseOptions of(String source) {
         return new FuseOptions(
-                source, false, CacheMode.FULL, true, 0, true, false, 1 << 20, 0, 1024, 256, 1024, Transport.AUTO, 2000);
+                source, false, CacheMode.FULL, true, 0, true, false, 1 << 20, 0, 1024, 256, 4096, Transport.AUTO, 2000);
     }
 
     public FuseOptions withBlockDevice(boolean value) {

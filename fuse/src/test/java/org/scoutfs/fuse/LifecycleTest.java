@@ -314,7 +314,7 @@ class LifecycleTest {
                 MountTable.Entry entry = MountTable.read().at(m.directory);
                 assertThat(entry.type()).isEqualTo("fuseblk.scoutfs");
                 assertThat(Path.of("/sys/class/bdi", entry.device() + "-fuseblk", "read_ahead_kb"))
-                        .hasContent("1024");
+                        .hasContent("4096");
                 assertThat(Path.of("/sys/class/bdi", entry.device(), "read_ahead_kb"))
                         .as("the device's own")
                         .hasContent(readahead);

@@ -10,6 +10,7 @@ import org.scoutfs.client.ServerClient;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Triggers;
 import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.BtreeRoot;
 import org.scoutfs.format.Key;
@@ -49,8 +50,8 @@ public final class TestClient implements AutoCloseable {
     final FileSystem fs;
     public final LocalVfs vfs;
 
-    /** @param withData false: files have a size only, {@link #contents} */
-    TestClient(TestVolume volume, boolean withData) throws FsException {
+    /** @param dataDevice null: files have a size only, {@link #contents} */
+    TestClient(TestVolume volume, @Nullable BlockDevice dataDevice) throws FsException {
         long rid = volume.host.random().nextLong(Long.MAX_VALUE - 1) + 1;
         Triggers triggers = new Triggers();
         this.metaDevice = new MetaDevice(volume.meta.open(Access.READ_WRITE), volume.host, 1);
@@ -91,7 +92,7 @@ public final class TestClient implements AutoCloseable {
         this.contents = new SizeOnlyContents(context);
         Xattrs xattrs = new Xattrs(context);
         this.quota = new Quota(context);
-        this.data = withData ? new FileData(context, volume.data.open(Access.READ_WRITE), quota, xattrs) : null;
+        this.data = dataDevice != null ? new FileData(context, dataDevice, quota, xattrs) : null;
         this.fs = new FileSystem(context, data != null ? data : contents, xattrs, xattrs.acls(), quota);
         this.vfs = new LocalVfs(fs);
         locks.setInvalidator(fs.invalidator());

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.scoutfs.block.BlockCache;
 import org.scoutfs.block.CacheLimits;
 import org.scoutfs.block.MetaDevice;
@@ -15,6 +16,7 @@ import org.scoutfs.check.VolumeCheck;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Triggers;
 import org.scoutfs.device.Access;
+import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.MemoryDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -119,12 +121,17 @@ public final class TestVolume implements AutoCloseable {
 
     /** Another mount. The caller closes it before the volume. */
     public TestClient mount() throws FsException {
-        return new TestClient(this, false);
+        return new TestClient(this, null);
     }
 
     /** As {@link #mount}, with the contents of files. */
     public TestClient mountWithData() throws FsException {
-        return new TestClient(this, true);
+        return mountWithData(device -> device);
+    }
+
+    /** @param wrapper puts something between the mount and its data device */
+    public TestClient mountWithData(UnaryOperator<BlockDevice> wrapper) throws FsException {
+        return new TestClient(this, wrapper.apply(data.open(Access.READ_WRITE)));
     }
 
     /** Copies of the devices as they are now, as if all machines had stopped. Nobody may be committing. */

@@ -24,6 +24,7 @@ public final class FileData implements FileContents, AutoCloseable {
     private static final int IO_THREADS = 4;
 
     private final DataContext data;
+    private final Prefetch prefetch;
     private final FileReader reader;
     private final Truncation truncation;
     private final Fallocation fallocation;
@@ -45,7 +46,8 @@ public final class FileData implements FileContents, AutoCloseable {
                 new OfflineWaits(fs.counters(), fs.host().clock()::nanoTime),
                 new ContentsSync(fs, pages, io),
                 DataCounters.of(fs.counters()));
-        this.reader = new FileReader(data);
+        this.prefetch = new Prefetch(data);
+        this.reader = new FileReader(data, prefetch);
         this.truncation = new Truncation(data);
         this.fallocation = new Fallocation(data, truncation);
         this.archive = new Archive(data, truncation);
@@ -182,6 +184,7 @@ public final class FileData implements FileContents, AutoCloseable {
     @Override
     public void close() {
         data.io().close();
+        prefetch.close();
         data.pages().close();
     }
 }

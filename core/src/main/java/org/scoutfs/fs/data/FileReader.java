@@ -16,7 +16,7 @@ import org.scoutfs.lock.ClusterLock;
  * read(2) and lseek(2) (spec/filesystem/file-data.md#reading, spec/filesystem/file-data.md#holes-and-extent-maps),
  * under the group lock in READ or, for pages of a shared mapping, WRITE. What is in memory is copied; what is not comes
  * from the device, small ranges with what probably follows into memory first, large ones and those of O_DIRECT straight
- * to the caller.
+ * to the caller, unless {@link Prefetch} has them.
  */
 final class FileReader {
     /** Ranges from 64 KiB on do not go through memory. */
@@ -30,9 +30,11 @@ final class FileReader {
     private static final int SEEK_HOLE = 4;
 
     private final DataContext data;
+    private final Prefetch prefetch;
 
-    FileReader(DataContext data) {
+    FileReader(DataContext data, Prefetch prefetch) {
         this.data = data;
+        this.prefetch = prefetch;
     }
 
     // ---- read
@@ -70,6 +72,10 @@ final class FileReader {
                     }
                     // Without an object if all is in memory.
                     long cached = data.pages().copyOut(inode.ino(), offset, dst, 0, n);
+                    // The kernel reads ahead by itself where it keeps pages.
+                    if (cached == 0 && fill.equals(PageFill.NONE)) {
+                        cached = prefetch.read(inode.ino(), group, item, offset, dst.asSlice(0, n));
+                    }
                     boolean populate = (openFlags & Modes.O_DIRECT) == 0;
                     boolean read = cached == n
                             || new Reading(inode.ino(), group, item.size(), offset, dst, n, populate).goOn(cached);
@@ -113,7 +119,7 @@ final class FileReader {
         /**
          * Reads the rest.
          *
-         * @param cached how many bytes have been copied out of memory; the next are not there
+         * @param cached how many bytes have been copied out of memory
          * @return false: part of it has gone offline meanwhile
          */
         boolean goOn(long cached) throws FsException {

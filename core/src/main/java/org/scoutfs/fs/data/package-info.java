@@ -37,8 +37,9 @@
  *
  * <p><b>Lock order</b>, after that of {@link org.scoutfs.fs}: transaction hold, extent lock, then one of the leaves:
  * monitor of a {@link org.scoutfs.fs.data.CachedFile}, the frames' lock inside of it, the page cache's lock, the lock
- * of {@link org.scoutfs.fs.data.OfflineWaits}. No leaf is held across device I/O. Waiting for room in the page cache
- * and for the end of a write needs only the workers, which take none of the locks above, so it may happen anywhere.
+ * of {@link org.scoutfs.fs.data.OfflineWaits} or {@link org.scoutfs.fs.data.Prefetch}. No leaf is held across device
+ * I/O. Waiting for room in the page cache and for the end of a write needs only the workers, which take none of the
+ * locks above, so it may happen anywhere.
  */
 @NullMarked
 package org.scoutfs.fs.data;

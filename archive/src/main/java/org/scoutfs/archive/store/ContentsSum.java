@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 
 /** The plain SHA-256 of a file, as sha256sum prints it: holes count as zeros. One thread. */
 public final class ContentsSum {
-    /** To hash so many zeros takes about ten seconds. */
-    private static final long MAX_HOLE_BYTES = 16L << 30;
+    /** To hash so many zeros takes about a second. */
+    private static final long MAX_HOLE_BYTES = 1L << 30;
 
     /** About ten minutes. Without a limit, a user could occupy an agent for years with a file that costs nothing. */
     private static final long MAX_HOLE_BYTES_IF_GIVEN = 1L << 40;

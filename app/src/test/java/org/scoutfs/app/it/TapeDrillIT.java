@@ -135,9 +135,9 @@ class TapeDrillIT {
             assertThat(scoutfs("archive", "restore", "--store", first, "--store", second, "--from-tape", meta, data))
                     .contains("not seen: " + lostCartridge, "0 files are empty");
 
-            String copy = Files.createDirectory(dir.resolve("without-agent")).toString();
-            scoutfs("archive", "restore", "--store", first, "--store", second, "--path", "/tree/large", "--into", copy);
-            assertThat(Path.of(copy, "large")).hasBinaryContent(large());
+            // one of the two has an outdated catalog
+            restoreLargeFile(first, second);
+            restoreLargeFile(second, first);
 
             volume.mount("");
             drives.start("--store", second, "--catalog-interval", "0");
@@ -155,6 +155,12 @@ class TapeDrillIT {
             volume.unmount();
             volume.check();
         }
+    }
+
+    private void restoreLargeFile(String one, String other) throws Exception {
+        String copy = Files.createTempDirectory(dir, "without-agent").toString();
+        scoutfs("archive", "restore", "--store", one, "--store", other, "--path", "/tree/large", "--into", copy);
+        assertThat(Path.of(copy, "large")).hasBinaryContent(large());
     }
 
     private ArchiveAgent agent(Path mount, String store) {

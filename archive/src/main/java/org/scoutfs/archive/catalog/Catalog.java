@@ -129,6 +129,11 @@ public final class Catalog {
         return states.renew(state, clock.wallTime().seconds());
     }
 
+    /** As {@link #renew}, but it keeps its time: it may be older than the volume. */
+    public CatalogState renewWithItsTime(CatalogState state) throws IOException {
+        return states.renew(state, state.unixSeconds());
+    }
+
     /** @param base what the changes are of; null if they are everything */
     public CatalogUpdate update(@Nullable CatalogState base) {
         return new CatalogUpdate(this, base);

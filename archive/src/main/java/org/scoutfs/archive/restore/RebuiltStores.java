@@ -19,17 +19,20 @@ public final class RebuiltStores {
     private RebuiltStores() {}
 
     /**
-     * The order in which their catalogs are to be tried. It is as given unless one was rebuilt.
+     * The order in which their catalogs are to be tried. It is as given unless one is on tape.
      *
-     * @throws FsException EINVAL if then they are not of one volume, as may be in a shared library
+     * @throws FsException EINVAL if one was rebuilt and they are not of one volume, as may be in a shared library
      */
     public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores, HostClock clock) throws FsException {
-        if (stores.size() == 1 || stores.stream().noneMatch(RebuiltStores::isRebuilt)) {
+        if (stores.size() == 1 || stores.stream().noneMatch(ArchiveStore::isTape)) {
             return stores;
         }
+        boolean rebuilt = stores.stream().anyMatch(RebuiltStores::isRebuilt);
         Map<ArchiveStore, CatalogState> latest = new HashMap<>();
         for (ArchiveStore store : stores) {
-            requireOneVolume(stores.getFirst(), store);
+            if (rebuilt) {
+                requireOneVolume(stores.getFirst(), store);
+            }
             latest.put(store, latest(store, clock));
         }
         Comparator<CatalogState> order =
@@ -48,7 +51,7 @@ public final class RebuiltStores {
         }
     }
 
-    private static boolean isRebuilt(ArchiveStore store) {
+    static boolean isRebuilt(ArchiveStore store) {
         try {
             return store.isTape() && StoreHistory.isRebuilt(store.storage());
         } catch (IOException e) {

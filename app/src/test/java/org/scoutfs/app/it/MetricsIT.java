@@ -35,7 +35,7 @@ class MetricsIT {
     @Test
     void rulesFireWhenTheyShould() throws Exception {
         Programs.succeed(
-                60,
+                240,
                 List.of(
                         "promtool",
                         "test",

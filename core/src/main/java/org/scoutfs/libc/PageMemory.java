@@ -16,6 +16,7 @@ public final class PageMemory {
     private static final CFunction MADVISE = CFunction.ofInt("madvise");
 
     private static final int MADV_HUGEPAGE = 14;
+    private static final int MADV_COLLAPSE = 25;
 
     private PageMemory() {}
 
@@ -44,6 +45,16 @@ public final class PageMemory {
         // a kernel without them refuses, and nothing is lost
         MADVISE.call(memory.address(), bytes, MADV_HUGEPAGE);
         return memory;
+    }
+
+    /**
+     * Moves memory that is in use into huge pages, with its contents; also shared memory. Only whole huge pages inside
+     * of it count.
+     *
+     * @return false if the kernel has none, or has pinned one of the pages for a transfer
+     */
+    public static boolean collapse(MemorySegment memory) {
+        return MADVISE.call(memory.address(), memory.byteSize(), MADV_COLLAPSE) == 0;
     }
 
     /** As {@link #allocate}, given back by {@link #unmap}. */

@@ -100,6 +100,11 @@ public final class RingEntry implements Port {
         return length;
     }
 
+    /** Of the request that was received, before anything of it is checked. */
+    int fixedArgument(int offset) {
+        return memory.get(JAVA_INT, ARGUMENTS + (long) offset);
+    }
+
     @Override
     public Request request() {
         return request;

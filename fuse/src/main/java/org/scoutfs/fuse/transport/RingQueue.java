@@ -54,6 +54,7 @@ public final class RingQueue implements AutoCloseable {
     private final RingEntry[] entries = new RingEntry[ENTRIES];
     private final Courtesy.@Nullable Turn turn;
     private final @Nullable RingAnchor anchor;
+    private final LargeRequests large;
 
     /** Entries whose reply is not noted as delivered yet, the oldest first; under the monitor of the ring. */
     private final ArrayDeque<RingEntry> answered = new ArrayDeque<>();
@@ -77,6 +78,7 @@ public final class RingQueue implements AutoCloseable {
         this.fd = fd;
         this.processor = processor;
         this.turn = turn;
+        this.large = new LargeRequests(processor, memory);
         for (int i = 0; i < ENTRIES; i++) {
             entries[i] = new RingEntry(this, i, memory.entry(processor, i), anchor != null);
         }
@@ -249,6 +251,7 @@ public final class RingQueue implements AutoCloseable {
         private final Exchange nothing;
         private volatile Exchange exchange;
         private int tid;
+        private boolean unbound;
 
         End(RingQueue queue) {
             this.queue = queue;
@@ -270,7 +273,9 @@ public final class RingQueue implements AutoCloseable {
             }
             RingEntry entry = queue.entry(index);
             exchange = entry.exchange();
-            return entry.received();
+            int length = entry.received();
+            unbound = queue.large.received(entry, unbound);
+            return length;
         }
 
         @Override

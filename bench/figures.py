@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the figures of docs/dev/benchmarks.md, and prints them as Markdown with commit, machine and spread. Progress goes to stderr.
 
-Needs root, an idle machine, half an hour, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
+Needs root, an idle machine, an hour, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
 """
 
 import argparse
@@ -72,7 +72,7 @@ def parts(before: list[str]) -> dict[str, Callable[[], None]]:
     return {
         "peers": lambda: tables("bench/peers.sh", *before),
         "streams": lambda: tables("bench/streams.sh", *before),
-        "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000"),
+        "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000", "--mib", "512", "--columns", "relay,scoutfs"),
         "archive": archive,
         "embedded": embedded,
         "locks": lambda: tables("bench/locks.sh", "4"),

@@ -5,7 +5,7 @@
 #   bench/streams.sh [--mib N] [--rounds N] [--latency-us N] [--before SCOUTFS] [--rows LIST] [--columns LIST]
 #
 #   --mib N           size of the file, default 1024. Each column with a device takes that much memory, and 384 MiB more
-#   --rounds N        medians are of so many, default 5
+#   --rounds N        medians are of so many, default 7
 #   --latency-us N    each transfer of a device takes at least so many microseconds
 #   --before SCOUTFS  also a mount of another build, by the path of its command
 #   --rows LIST       some of: write,write-direct,append,append-direct,read,read-4,read-direct
@@ -27,7 +27,7 @@ refuse() {
     exit 2
 }
 
-mib=1024 rounds=5 latency=0 before='' columns=passthrough,idle,relay,scoutfs
+mib=1024 rounds=7 latency=0 before='' columns=passthrough,idle,relay,scoutfs
 rows=write,write-direct,append,append-direct,read,read-4,read-direct
 all_rows=$rows all_columns=$columns arguments=("$@")
 while (($#)); do

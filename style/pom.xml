@@ -71,4 +71,31 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Only for the order. The check runs beside the last modules, whose compilers leave a processor idle; at the start it would
+                 hold up core, for which all others wait. With -Dstyle=apply or -Dstyle=check this module builds alone. -->
+            <id>late</id>
+            <activation>
+                <property>
+                    <name>!style</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>org.scoutfs</groupId>
+                    <artifactId>scoutfs-common</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -3,6 +3,7 @@ package org.scoutfs.archive.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,7 @@ class RetentionTest {
         for (long now = START; now < START + days * Retention.DAY; now += 60) {
             states.add(state(now));
             if (now % Retention.HOUR == 0) {
-                states.removeAll(unneeded(states, keepSeconds, now));
+                states.removeAll(new HashSet<>(unneeded(states, keepSeconds, now)));
             }
         }
         return states;

@@ -14,6 +14,7 @@ import org.scoutfs.sim.Scenario;
 
 /** See docs/dev/simulation.md#with-tape. */
 @ExtendWith(QuietEngine.class)
+@Tag("slow")
 class TapeSimulationTest {
     /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
     private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 20);
@@ -31,7 +32,6 @@ class TapeSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aRangeOfSeedsFindsNothingAndHasAllEvents() {
         Set<Event> occurred =
                 SeedRange.run(FIRST, ROUNDS, (seed, log) -> ArchiveSimulation.runWithTape(seed, dir, log));

@@ -41,8 +41,9 @@ def run(*command: str, **environment: str) -> list[str]:
 
 
 def tables(*command: str) -> None:
-    """Runs it, and prints its output from the first table on."""
+    """Runs it, and prints the tables that follow its last round."""
     lines = run(*command)
+    lines = lines[max((number for number, line in enumerate(lines) if line.startswith("round ")), default=0) :]
     first = next((number for number, line in enumerate(lines) if line.startswith("|")), 0)
     print("\n" + "".join(lines[first:]), end="")
 
@@ -75,7 +76,7 @@ def parts(before: list[str]) -> dict[str, Callable[[], None]]:
         "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000", "--mib", "512", "--columns", "relay,scoutfs"),
         "archive": archive,
         "embedded": embedded,
-        "locks": lambda: tables("bench/locks.sh", "4"),
+        "locks": lambda: tables("bench/locks.sh", "12"),
         "secure": lambda: tables("bench/secure.sh", "--warm-up", "20", "--seconds", "20"),
     }
 

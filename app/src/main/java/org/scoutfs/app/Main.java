@@ -4,9 +4,11 @@ import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
+import java.util.Arrays;
 import org.scoutfs.cli.command.BuildVersion;
 import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.Parsers;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.cli.value.ByteSizes;
@@ -64,16 +66,13 @@ public final class Main implements Runnable {
     }
 
     private static CommandLine build(CommandTable... commands) {
-        CommandLine line = new CommandLine(new Main());
-        for (CommandTable command : commands) {
-            line.addSubcommand(command.commandName(), new CommandLine(command.type()));
-        }
+        CommandLine line = Parsers.of(
+                new Main(), Arrays.stream(commands).map(CommandTable::type).toArray(Class<?>[]::new));
         line.getSubcommands()
                 .values()
                 .forEach(command -> command.getCommandSpec().usageMessage().exitCodeListHeading("%nExit codes:%n"));
         line.setOut(writer(FileDescriptor.out));
         line.setErr(writer(FileDescriptor.err));
-        EmptyWords.prepare(line);
         line.registerConverter(long.class, new ByteSizes.NumberConverter());
         line.registerConverter(Long.class, new ByteSizes.NumberConverter());
         line.registerConverter(int.class, new ByteSizes.IntConverter());

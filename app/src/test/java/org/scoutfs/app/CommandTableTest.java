@@ -2,10 +2,15 @@ package org.scoutfs.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,5 +90,24 @@ class CommandTableTest {
 
     private static boolean isSentence(String text) {
         return text.replaceAll("%n$", "").endsWith(".");
+    }
+
+    @Test
+    void namesAreTakenLiterally(@TempDir Path dir) throws IOException {
+        Path list = Files.writeString(dir.resolve("list"), "other");
+        List<String> names =
+                List.of("@" + list, "@" + dir, "@@x", "\"a b\"", "${sys:user.home}", "a,b", "#a", "-f", "--", "help");
+        for (String command : List.of("remove", "stat", "archive pin")) {
+            String[] words = Stream.concat(Stream.of((command + " --").split(" ")), names.stream())
+                    .toArray(String[]::new);
+            CommandLine parsed = Main.commandLineFor(words)
+                    .parseArgs(words)
+                    .asCommandLineList()
+                    .getLast();
+            assertThat(parsed.getParseResult().matchedPositional(0).<List<?>>getValue())
+                    .as(command)
+                    .map(Object::toString)
+                    .isEqualTo(names);
+        }
     }
 }

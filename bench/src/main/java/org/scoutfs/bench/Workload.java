@@ -122,7 +122,7 @@ public final class Workload implements Callable<Integer> {
 
     /** See {@code --help}. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Workload()).execute(arguments));
+        System.exit(new CommandLine(new Workload()).setExpandAtFiles(false).execute(arguments));
     }
 
     @Override

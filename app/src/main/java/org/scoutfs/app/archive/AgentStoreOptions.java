@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Stack;
+import org.scoutfs.cli.command.Parsers;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;
@@ -18,8 +19,7 @@ import picocli.CommandLine.ParameterException;
 final class AgentStoreOptions implements IParameterConsumer {
     @Override
     public void consumeParameters(Stack<String> rest, ArgSpec option, CommandSpec command) {
-        CommandLine run =
-                new CommandLine(new RunCommand()).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+        CommandLine run = Parsers.of(new RunCommand()).setOverwrittenOptionsAllowed(true);
         try {
             run.parseArgs(rest.reversed().toArray(String[]::new));
         } catch (ParameterException e) {

@@ -81,7 +81,16 @@ public final class RemoveCommand extends BulkCommand {
     }
 
     private void remove(String given) throws FsException, IOException {
+        if (directories.size() > 1 && endsInDots(NameText.path(given))) {
+            // Many shells expand .* to these two as well.
+            failed(given, Errno.EINVAL, "'.', '..' and '/' are not removed together with other names");
+            return;
+        }
         Path path = exact(given);
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            failed(given, Errno.ENOTDIR, "this is no directory; use rm");
+            return;
+        }
         Path parent = path.getParent();
         String refusal = refusal(path);
         if (parent == null || !refusal.isEmpty()) {
@@ -116,9 +125,6 @@ public final class RemoveCommand extends BulkCommand {
     private static String refusal(Path path) throws IOException {
         if (path.getParent() == null) {
             return "this is the root directory";
-        }
-        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            return "this is no directory; use rm";
         }
         String mount = MountTable.read().at(path) == null ? MountPoints.below(path) : NameText.of(path);
         return mount == null ? "" : "'" + mount + "' is a mount point; unmount it first";

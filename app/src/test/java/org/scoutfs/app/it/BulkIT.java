@@ -93,7 +93,10 @@ class BulkIT {
             assertThat(result.output()).containsAnyOf("root directory", "is a mount point");
         }
         Path file = Files.createFile(root.resolve("file"));
-        assertThat(run("remove", file.toString()).output()).contains("use rm");
+        assertThat(run("remove", file.toString()).output()).contains("use rm: Not a directory");
+        Path inner = Files.createDirectories(root.resolve("dots/inner"));
+        assertThat(run("remove", inner + "/.", inner + "/..").exitCode()).isOne();
+        assertThat(inner).as("what a shell makes of .*").exists();
         Path elsewhere = Files.createDirectories(dir.resolve("elsewhere"));
         assertThat(run("remove", elsewhere.toString()).output()).contains("no directory of a mounted ScoutFS volume");
         assertThat(elsewhere).exists();

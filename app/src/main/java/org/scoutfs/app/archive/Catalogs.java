@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
-/** The catalogs of the named stores. A command uses the first one that has its state, is sound and answers. */
+/** The catalogs of the named stores. A command uses the newest sound state, whichever store has it. */
 final class Catalogs implements AutoCloseable {
     /** The help of {@code --at}. */
     static final String AT = "Use the last state up to this time, such as 2026-03-01 18:30, or 3h for three hours ago."
@@ -40,7 +41,11 @@ final class Catalogs implements AutoCloseable {
     private Errno errno = Errno.ENOENT;
     private @Nullable Damage leastDamaged;
 
+    private boolean requiresNewest;
+
     private record Named(String store, Catalog catalog) {}
+
+    private record Candidate(Named named, CatalogState state) {}
 
     /**
      * What is wrong with a catalog.
@@ -87,26 +92,39 @@ final class Catalogs implements AutoCloseable {
         catalogs.add(new Named(storage.location(), new Catalog(storage, host.clock(), host.random()::nextLong)));
     }
 
+    /** Makes {@link #use} fail, and not take an older state, if the store with the newest stops answering. */
+    void requireNewest() {
+        requiresNewest = true;
+    }
+
     /** @param at null for the latest state */
     <T> T use(Moment.@Nullable At at, Use<T> use) throws FsException {
-        List<Named> damaged = new ArrayList<>();
-        for (Named named : catalogs) {
-            for (CatalogState state : states(named, at)) {
-                try {
-                    T result = use.with(named.catalog, state);
-                    if (several || !reasons.isEmpty()) {
-                        reasons.forEach(remarks);
-                        remarks.accept("used the catalog in " + named.store + ", as of " + time(state));
-                    }
-                    return result;
-                } catch (ObjectException | CorruptionException e) {
-                    failed(named.store, e);
-                    if (!damaged.contains(named)) {
-                        damaged.add(named);
-                    }
-                } catch (IOException e) {
-                    failed(named.store, e);
-                    break;
+        List<Candidate> left = new ArrayList<>();
+        catalogs.forEach(named -> states(named, at).forEach(state -> left.add(new Candidate(named, state))));
+        Set<Named> damaged = new LinkedHashSet<>();
+        while (!left.isEmpty()) {
+            left.sort(Comparator.comparing(Candidate::state, CatalogState.NEWEST_FIRST));
+            Candidate next = left.removeFirst();
+            try {
+                T result = use.with(next.named.catalog, next.state);
+                reportUse(next, left);
+                return result;
+            } catch (ObjectException | CorruptionException e) {
+                failed(next.named.store, e);
+                if (damaged.add(next.named) && !left.isEmpty() && isBehind(left.getFirst(), next)) {
+                    // The other stores may be days behind the last sound state of this one.
+                    findSound(next.named, at).ifPresent(sound -> left.add(new Candidate(next.named, sound)));
+                }
+            } catch (IOException e) {
+                failed(next.named.store, e);
+                left.removeIf(other -> other.named.equals(next.named));
+                if (requiresNewest && !left.isEmpty() && isBehind(left.getFirst(), next)) {
+                    throw new FsException(
+                            errno,
+                            String.join("; ", reasons),
+                            new Advice("that catalog is newer than the others: repeat the command when it can be read,"
+                                    + " or leave its store out to restore the state of "
+                                    + time(left.getFirst().state)));
                 }
             }
         }
@@ -121,6 +139,26 @@ final class Catalogs implements AutoCloseable {
                 why,
                 new Advice("the latest sound state is of %s, in %s: restore and ls use it with --store %s --at @%d"
                         .formatted(time(damage.sound), damage.store, damage.store, damage.sound.unixSeconds())));
+    }
+
+    private static boolean isBehind(Candidate one, Candidate newer) {
+        return one.state.seq() != newer.state.seq() && CatalogState.NEWEST_FIRST.compare(one.state, newer.state) > 0;
+    }
+
+    private void reportUse(Candidate used, List<Candidate> others) {
+        if (several || !reasons.isEmpty()) {
+            reasons.forEach(remarks);
+            remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
+        }
+        for (Candidate other : others) {
+            // A state that a restore has renewed has the seq 0.
+            if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
+                remarks.accept(
+                        ("the catalog in %s has an earlier time, %s, but counts more changes. If the volume never went"
+                            + " back, a clock was wrong and that catalog is the newer one: use it with --at @%d")
+                                .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
+            }
+        }
     }
 
     private static String time(CatalogState state) {
@@ -156,7 +194,8 @@ final class Catalogs implements AutoCloseable {
         reasons.add("cannot read the catalog in " + store + ": " + Reason.of(e));
     }
 
-    private void findSound(Named named, Moment.@Nullable At at) {
+    /** Verifies a catalog, and returns its latest sound state. */
+    private Optional<CatalogState> findSound(Named named, Moment.@Nullable At at) {
         try {
             Set<CatalogState> damaged = Set.copyOf(named.catalog.verify(_ -> {}));
             CatalogState sound = named.catalog.states().stream()
@@ -169,8 +208,10 @@ final class Catalogs implements AutoCloseable {
                     && (leastDamaged == null || sound.unixSeconds() > leastDamaged.sound.unixSeconds())) {
                 leastDamaged = new Damage(named.store, named.catalog, damaged, sound);
             }
+            return Optional.ofNullable(sound);
         } catch (IOException | FsException e) {
             // the first failure is reported
+            return Optional.empty();
         }
     }
 

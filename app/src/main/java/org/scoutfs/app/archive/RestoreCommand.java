@@ -33,6 +33,7 @@ import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.Parsers;
 import org.scoutfs.cli.log.LogSetup;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
@@ -150,6 +151,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     private volatile Step step = Step.READING;
 
+    /** The owner of the store with the newest state. Another store may have missed an earlier restore. */
+    private long lostFsid;
+
     /** How far a volume is, and what to do if the command ends there. */
     private enum Step {
         READING("the volume is not restored: repeat the command"),
@@ -217,8 +221,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 rebuild.rebuild(
                         spec.commandLine(), stores, fromTape.equals(InitCommand.ONLY_DEVICE) ? null : fromTape, host);
             }
-            List<ArchiveStore> opened =
-                    RebuiltStores.newestFirst(stores.openAvailable(host, this::remark), host.clock());
+            List<ArchiveStore> opened = stores.openAvailable(host, this::remark);
+            lostFsid =
+                    RebuiltStores.newestFirst(opened, host.clock()).getFirst().fsid();
             Catalogs catalogs = Catalogs.ofStores(opened, stores.names().size() > 1, host, this::remark);
             if (path == null || into == null) {
                 return restoreVolume(host, opened, catalogs);
@@ -272,7 +277,6 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                         new EarlierFilesCommand(
                                 new StateFiles(planned.plan), way.getLast().name(), ino, host.clock()),
                         spec.commandLine().getOut())
-                .setExpandAtFiles(false)
                 .execute(words.toArray(String[]::new));
     }
 
@@ -289,6 +293,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             throws FsException, InterruptedException {
         AgentLog log = ArchiveTarget.log(spec);
         StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened);
+        if (!drill) {
+            catalogs.requireNewest();
+        }
         Made made = catalogs.use(at, (catalog, state) -> {
             SuperBlock former = catalog.lookup(state).superBlock();
             log.plain("restoring the volume with fsid %016x as it was at %s"
@@ -334,7 +341,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                                     : "%,d of %,d inodes restored".formatted(done, all)),
                     file -> log.plain(line(file)));
             if (!drill) {
-                Handover.markSuccessor(volume, plan.stores().getFirst().fsid());
+                Handover.markSuccessor(volume, lostFsid);
             }
             boolean unstaged = stage && !stageAll(host, volume, plan.stores(), log);
             List<String> ruleRemarks = RestoredRules.remarks(StoredRules.read(volume), plan.stores());
@@ -377,13 +384,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private void makeEmpty(SuperBlock former) throws FsException {
-        List<String> words = new ArrayList<>(List.of(
-                "-Q",
-                VolumeFromStore.temporarySlot(),
-                "-V",
-                Long.toString(former.formatVersion()),
-                NameText.of(devices.getFirst()),
-                NameText.of(devices.getLast())));
+        List<String> words = new ArrayList<>(
+                List.of("-Q", VolumeFromStore.temporarySlot(), "-V", Long.toString(former.formatVersion())));
         if (force || step == Step.FILLING) {
             words.add("--force");
         }
@@ -393,16 +395,18 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (allowSmall) {
             words.add("--allow-small-size");
         }
+        words.addAll(List.of("--", NameText.of(devices.getFirst()), NameText.of(devices.getLast())));
         run(MkfsCommand.unfinished(), words);
         step = Step.FILLING;
     }
 
     private List<String> quorumArguments(SuperBlock former) {
-        List<String> words = new ArrayList<>(List.of("--offline", NameText.of(devices.getFirst())));
+        List<String> words = new ArrayList<>(List.of("--offline"));
         for (String slot : slots.isEmpty() ? VolumeFromStore.slots(former.quorumConfig()) : slots) {
             words.add("-Q");
             words.add(slot);
         }
+        words.addAll(List.of("--", NameText.of(devices.getFirst())));
         return words;
     }
 
@@ -414,7 +418,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private CommandLine line(Callable<Integer> command, PrintWriter out) {
-        return new CommandLine(command)
+        return Parsers.of(command)
                 .setOut(out)
                 .setErr(spec.commandLine().getErr())
                 .setExecutionExceptionHandler(spec.commandLine().getExecutionExceptionHandler())

@@ -1,6 +1,7 @@
 package org.scoutfs.app.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,10 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
 
 /** What {@code ls}, {@code log} and {@code restore} read of the catalogs of two stores. */
 class CatalogsTest {
@@ -139,5 +142,62 @@ class CatalogsTest {
                         line -> assertThat(line).contains("  3  "));
         assertThat(run("ls", "--at", "@" + (WrittenStates.TIME + 120), "/").out())
                 .contains("other");
+    }
+
+    /** The first store has only the first state. */
+    private void leaveFirstBehind() throws FsException, IOException {
+        Node file = states.create("/file", "first");
+        file.archive(two);
+        states.publish();
+        states.stores.remove(one);
+        file.write("the second").archive(two);
+        states.publish();
+    }
+
+    private void assertNewestIsUsed() throws IOException {
+        Path into = Files.createTempDirectory(dir, "into");
+        assertThat(run("restore", "--path", "/file", "--into", into.toString()).exitCode())
+                .isZero();
+        assertThat(into.resolve("file")).hasContent("the second");
+        assertThat(run("ls", "--at", "@" + 2 * WrittenStates.TIME, "/").out()).contains(" 10 ");
+    }
+
+    @Test
+    void takesTheNewestSoundStateOfAnyStore() throws FsException, IOException {
+        leaveFirstBehind();
+        assertNewestIsUsed();
+
+        states.create("/later", "");
+        states.publish();
+        damageLatest(two);
+        assertNewestIsUsed();
+    }
+
+    @Test
+    void aStoreThatWasBehindDoesNotLookNewAfterARestore() throws FsException, IOException {
+        states.seconds = 1_000_000_000;
+        leaveFirstBehind();
+        CatalogState restored = WrittenStates.catalog(two).latest();
+        try (Host host = Host.system()) {
+            Handover.toRestored(host, two, restored, 78);
+            Handover.toRestored(host, one, restored, 78);
+        }
+        assertNewestIsUsed();
+    }
+
+    @Test
+    void aVolumeIsNotSetBackBecauseTheNewestCatalogCannotBeRead() throws FsException, IOException {
+        leaveFirstBehind();
+        try (Host host = Host.system()) {
+            Catalogs catalogs = Catalogs.ofStores(List.of(one, two), true, host, _ -> {});
+            catalogs.requireNewest();
+            assertThatThrownBy(() -> catalogs.use(null, (_, state) -> {
+                        if (state.unixSeconds() > WrittenStates.TIME) {
+                            throw new IOException("timed out");
+                        }
+                        return state;
+                    }))
+                    .hasMessageContainingAll(two.location(), "timed out");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.catalog;
 
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param id tells states apart that two agents published at once
  */
 public record CatalogState(long unixSeconds, int number, long seq, long id) implements Comparable<CatalogState> {
+    /** Orders the states of different stores, whose numbers cannot be compared. */
+    public static final Comparator<CatalogState> NEWEST_FIRST = Comparator.comparingLong(CatalogState::unixSeconds)
+            .thenComparingLong(CatalogState::seq)
+            .reversed();
+
     static final String FOLDER = Catalog.FOLDER + "states/";
 
     private static final Pattern NAME =

@@ -50,8 +50,8 @@ public final class Handover {
         Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
         CatalogState same = catalog.states().contains(state) ? state : catalog.at(state.unixSeconds());
         CatalogState begin = same == null ? catalog.latest() : same;
-        // It may have lost the cartridge with its latest state. A later restore must see that another store's is newer.
-        boolean mayLag = RebuiltStores.isRebuilt(store) && !state.equals(begin);
+        // This store may have missed the latest states. A later restore must see that another store's is newer.
+        boolean mayLag = !state.equals(begin);
         endHistory(store, catalog);
         try {
             if (begin != null && mayLag) {

@@ -19,12 +19,12 @@ public final class RebuiltStores {
     private RebuiltStores() {}
 
     /**
-     * The order in which their catalogs are to be tried. It is as given unless one is on tape.
+     * Sorts stores by their latest states.
      *
      * @throws FsException EINVAL if one was rebuilt and they are not of one volume, as may be in a shared library
      */
     public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores, HostClock clock) throws FsException {
-        if (stores.size() == 1 || stores.stream().noneMatch(ArchiveStore::isTape)) {
+        if (stores.size() == 1) {
             return stores;
         }
         boolean rebuilt = stores.stream().anyMatch(RebuiltStores::isRebuilt);
@@ -35,10 +35,8 @@ public final class RebuiltStores {
             }
             latest.put(store, latest(store, clock));
         }
-        Comparator<CatalogState> order =
-                Comparator.comparingLong(CatalogState::unixSeconds).thenComparingLong(CatalogState::seq);
         return stores.stream()
-                .sorted(Comparator.comparing(latest::get, order.reversed()))
+                .sorted(Comparator.comparing(latest::get, CatalogState.NEWEST_FIRST))
                 .toList();
     }
 
@@ -51,7 +49,7 @@ public final class RebuiltStores {
         }
     }
 
-    static boolean isRebuilt(ArchiveStore store) {
+    private static boolean isRebuilt(ArchiveStore store) {
         try {
             return store.isTape() && StoreHistory.isRebuilt(store.storage());
         } catch (IOException e) {

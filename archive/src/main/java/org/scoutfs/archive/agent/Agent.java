@@ -61,7 +61,8 @@ public final class Agent {
      * Works until {@link #stop}, or with the option once until all is done.
      *
      * @return whether all was done
-     * @throws FsException if the volume cannot be opened at the beginning, or is that of another store
+     * @throws FsException if the volume cannot be opened at the beginning or is that of another store, or if the work
+     *     cannot start on a mount that is alive
      * @throws IOException if the settings of a tape store cannot be read at the beginning, if one of its threads has
      *     died, or with the option once if a store is down
      */
@@ -112,15 +113,25 @@ public final class Agent {
         return lastLibraries;
     }
 
-    private boolean session(Volume volume) throws IOException, InterruptedException {
-        try (volume;
-                Libraries libraries = libraries();
+    private boolean session(Volume volume) throws FsException, IOException, InterruptedException {
+        try (volume) {
+            return work(volume);
+        }
+    }
+
+    private boolean work(Volume volume) throws FsException, IOException, InterruptedException {
+        try (Libraries libraries = libraries();
                 AgentSession session = new AgentSession(volume, stores, libraries, options, host, log, signal)) {
             return session.run();
         } catch (FsException e) {
-            if (volume.isAlive() || options.once() || options.dryRun()) {
-                log.problem(Failures.line(e));
+            boolean service = !options.once() && !options.dryRun();
+            if (service && !volume.isAlive()) {
+                return false;
             }
+            if (service && !signal.isStopped()) {
+                throw e;
+            }
+            log.problem(Failures.line(e));
             return false;
         }
     }

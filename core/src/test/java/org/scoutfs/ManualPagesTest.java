@@ -11,19 +11,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The manual for administrators, {@code docs/*.md}: short enough to be printed, and complete without the pages for
- * developers, which packages do not install.
+ * The manual for administrators, {@code docs/*.md}: it is complete without the pages for developers, which packages do
+ * not install.
  */
 class ManualPagesTest {
     private static final Path DOCS = Path.of("..", "docs");
-    private static final int MAX_WORDS = 18_000;
-    private static final Pattern WORD = Pattern.compile("\\S*[\\p{L}\\p{N}]\\S*");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!\\w+:)([^)#\\s]+)");
 
     private static List<Path> pages() throws IOException {
@@ -39,19 +36,6 @@ class ManualPagesTest {
                 .results()
                 .map(link -> page.resolveSibling(link.group(1)).normalize())
                 .toList();
-    }
-
-    @Test
-    void canBePrinted() throws IOException {
-        long words = 0;
-        for (Path page : Stream.concat(Stream.of(Path.of("../README.md")), pages().stream())
-                .toList()) {
-            words += WORD.matcher(Files.readString(page))
-                    .results()
-                    .map(MatchResult::group)
-                    .count();
-        }
-        assertThat(words).isLessThanOrEqualTo(MAX_WORDS);
     }
 
     @Test

@@ -72,6 +72,10 @@ final class RunCommand extends CommandWithHelp implements Callable<Integer> {
                 more = service.poll();
                 lastFailure = "";
             } catch (FsException e) {
+                if (e.errno() == Errno.EOPNOTSUPP) {
+                    service.stop();
+                    throw e;
+                }
                 if (e.errno() == Errno.EROFS || !volume.isAlive()) {
                     throw e;
                 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.Unmount;
 import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.testing.Needs;
@@ -283,6 +284,27 @@ class EarlierReleasesIT {
         assertThat(log).content().contains(reason);
         assertThat(Programs.scoutfs("locks", mountPoint.toString()))
                 .contains(mountPoint + "/f", ") is of the kernel module or an earlier release");
+    }
+
+    /** An earlier mount lacks the batch calls, as the kernel module does. */
+    @Test
+    void quotasSkipNoLinkThatAnEarlierMountCannotCount() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            String top = volume.mountPoint().toString();
+            mountEarlier("quorum_slot_nr=0,", volume.mountPoint());
+            try {
+                Programs.shell(60, "cd '%s'; touch f; ln -s f l; mkfifo p; chown -h 4242 f l p; sync .".formatted(top));
+                Programs.Result refused = Programs.run(60, CommandJvm.command("quota", "run", "--once", "-p", top));
+                assertThat(refused.exitCode()).as(refused.output()).isOne();
+                assertThat(refused.output()).contains("cannot be counted through a mount of the kernel module");
+
+                Programs.scoutfs("restart", top);
+                Programs.scoutfs("quota", "run", "--once", "-p", top);
+                assertThat(Programs.scoutfs("quota", "report", "-p", top)).containsPattern("user +4242 .* 3 +-");
+            } finally {
+                Unmount.unmount(volume.mountPoint(), Unmount.How.CLEAN, 60);
+            }
+        }
     }
 
     /** Three mounts are upgraded one after the other, and go back. */

@@ -26,6 +26,7 @@ import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.format.QuotaOwner;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
@@ -194,6 +195,9 @@ final class MountedIndexes implements VolumeIndexes {
 
     private void change(AttributeChange change) throws FsException {
         if (!hasAttributes(stat(change.ino()))) {
+            if (change.name().startsWith(QuotaOwner.MARKS)) {
+                throw cannotCount(change.ino());
+            }
             return;
         }
         try (IoctlFile file = volume.openToRead(change.ino())) {
@@ -203,6 +207,17 @@ final class MountedIndexes implements VolumeIndexes {
                 FileCalls.setXattr(file, change.name(), change.value());
             }
         }
+    }
+
+    /** Only the batch calls reach the marks and the project of an inode that cannot be opened. */
+    private FsException cannotCount(long ino) {
+        String what = "inode " + ino + ", a symbolic link or special file,";
+        return batches.knows(BulkOrder.CHANGE_ATTRIBUTES)
+                ? new FsException(Errno.EAGAIN, what + " could not be counted")
+                : new FsException(
+                        Errno.EOPNOTSUPP,
+                        what + " cannot be counted through a mount of the kernel module or an earlier release: run"
+                                + " 'scoutfs quota run' on a host that mounts the volume with this release");
     }
 
     @Override

@@ -61,6 +61,10 @@ final class StoreTakeover {
             return "an agent archives into " + store.location() + ", so its volume is alive";
         }
         for (MountFacts mount : mounts) {
+            if (mount.isSilentMountOf(store.fsid())) {
+                return "the volume of " + store.location() + " is mounted on this host as " + mount.ident()
+                        + ", whose daemon is slow or hangs";
+            }
             // a daemon answers for a moment after its volume was unmounted
             if (mount.fsid().equals(HexFormat.of().toHexDigits(store.fsid()))
                     && LocalMounts.at(NameText.path(mount.mountPoint())) != null) {

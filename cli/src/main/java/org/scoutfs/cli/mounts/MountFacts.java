@@ -23,6 +23,9 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
     /** Among the files if one that the daemon reads from the metadata device has failed or timed out. */
     static final String UNREADABLE = "unreadable";
 
+    /** The only file of a daemon that has not answered in time. */
+    static final String SILENT = "silent";
+
     private static final String DEAD = "dead";
     private static final String GIVEN_UP = "given_up";
 
@@ -40,6 +43,11 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
     /** Whether its daemon answers. */
     public boolean isUp() {
         return files.has("rid");
+    }
+
+    /** Whether its daemon lives and has not answered in time, and its name fits this volume. */
+    public boolean isSilentMountOf(long fsid) {
+        return files.has(SILENT) && ident.startsWith("f.%06x.".formatted(fsid >>> 40));
     }
 
     /** Whether its daemon answers, but could not read the metadata device just now. Then no command should try. */

@@ -14,8 +14,6 @@ import org.scoutfs.libc.NameText;
  * @param contents by name, without the line end that closes them; names within may have line ends of their own
  */
 public record MountFiles(Map<String, String> contents) {
-    /** Of a daemon that does not answer. */
-    static final MountFiles NONE = new MountFiles(Map.of());
 
     /** Leaves out what is not there: daemons have different files, and a mount may go at any moment. */
     static MountFiles read(Path directory, List<String> names) {

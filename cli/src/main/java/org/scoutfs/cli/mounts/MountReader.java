@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.scoutfs.cli.system.TimedCalls;
 
@@ -20,7 +22,9 @@ import org.scoutfs.cli.system.TimedCalls;
  * asked at once, and none of them asks the leader; one that hangs costs a thread and its own answer. All threads.
  */
 public final class MountReader {
-    private static final long TIMEOUT_MS = 2_000;
+    /** A daemon on a busy host may take seconds. It counts as silent only after this time without an answer. */
+    private static final long SILENCE_MS = 10_000;
+
     private static final List<String> STATE = names("""
         fsid rid pid state waits_for mountpoint mounted_secs last_commit_secs locks_held server
         mount_options/metadev_path quorum/is_leader quorum/status file_locks
@@ -29,6 +33,7 @@ public final class MountReader {
         version format_version missing_leader quorum/failure options figures troubles stalls latencies
         """);
     private static final String VOLUME = "volume_figures";
+    private static final MountFiles SILENT = new MountFiles(Map.of(MountFacts.SILENT, ""));
     private static final MountFiles UNREADABLE = new MountFiles(Map.of(MountFacts.UNREADABLE, ""));
 
     private final Path run;
@@ -36,6 +41,11 @@ public final class MountReader {
     private final List<String> ofVolume;
     private final long timeoutMs;
     private final TimedCalls<MountFiles> questions = new TimedCalls<>();
+
+    /** The last answer of each daemon, also if it came too late for its poll. */
+    private final Map<String, Answer> lastAnswers = new ConcurrentHashMap<>();
+
+    private record Answer(MountFiles files, long expiresNanos) {}
 
     private MountReader(Path run, List<String> files, List<String> ofVolume, long timeoutMs) {
         this.run = run;
@@ -51,7 +61,7 @@ public final class MountReader {
     /**
      * @param run where mounts have their directories
      * @param more files to read of each mount besides those that tell its state, its figures and its troubles
-     * @param timeoutMs how long daemons and devices have for their answers
+     * @param timeoutMs how long devices have for their answers, and daemons before their last answer is used
      */
     public MountReader(Path run, List<String> more, long timeoutMs) {
         this(run, Stream.of(STATE, FACTS, more).flatMap(List::stream).toList(), List.of(VOLUME), timeoutMs);
@@ -65,7 +75,7 @@ public final class MountReader {
 
     /** Of states only: that is enough for who begins or ends mounts, and needs no device. */
     static MountReader ofStates(Path run) {
-        return new MountReader(run, STATE, List.of(), TIMEOUT_MS);
+        return new MountReader(run, STATE, List.of(), SILENCE_MS);
     }
 
     /** The directories of mounts, by name. */
@@ -83,19 +93,21 @@ public final class MountReader {
 
     /** All mounts by name, also those whose daemons do not answer. */
     public List<MountFacts> read() throws InterruptedException {
+        long begun = System.nanoTime();
+        Map<String, MountFiles> daemons = askDaemons();
+        // A daemon that was slow with those files needs longer for the next ones, too.
+        long delayMs = daemons.containsValue(SILENT) ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
         Map<String, Callable<MountFiles>> asked = new LinkedHashMap<>();
-        for (Path directory : directories(run)) {
-            asked.put(directory.getFileName().toString(), () -> MountFiles.read(directory, files));
-        }
-        List<String> idents = List.copyOf(asked.keySet());
         // Apart from the others: a metadata device that hangs must not hide what the mounts say.
-        for (String ident : idents) {
-            ofVolume.forEach(file -> asked.put(file + ident, () -> fromDevice(run.resolve(ident), file)));
-        }
-        Map<String, MountFiles> answers = questions.ask(asked, timeoutMs);
+        daemons.forEach((ident, said) -> {
+            if (!said.equals(SILENT)) {
+                ofVolume.forEach(file -> asked.put(file + ident, () -> fromDevice(run.resolve(ident), file)));
+            }
+        });
+        Map<String, MountFiles> answers = questions.ask(asked, timeoutMs + delayMs);
         List<MountFacts> found = new ArrayList<>();
-        for (String ident : idents) {
-            MountFiles said = answers.getOrDefault(ident, MountFiles.NONE);
+        for (String ident : daemons.keySet()) {
+            MountFiles said = daemons.getOrDefault(ident, SILENT);
             Map<String, String> contents = new HashMap<>(said.contents());
             ofVolume.forEach(file -> contents.putAll(
                     answers.getOrDefault(file + ident, UNREADABLE).contents()));
@@ -103,6 +115,29 @@ public final class MountReader {
             found.add(new MountFacts(ident, all, all.figures("figures"), all.figures(VOLUME)));
         }
         return found.stream().allMatch(MountFacts::isUp) ? found : withDead(found);
+    }
+
+    /** Returns the files that each daemon has in memory. The directory of a dead one fails at once. */
+    private Map<String, MountFiles> askDaemons() throws InterruptedException {
+        Map<String, Callable<MountFiles>> asked = new LinkedHashMap<>();
+        for (Path directory : directories(run)) {
+            String ident = directory.getFileName().toString();
+            asked.put(ident, () -> {
+                MountFiles said = MountFiles.read(directory, files);
+                lastAnswers.put(ident, new Answer(said, TimedCalls.deadline(SILENCE_MS)));
+                return said;
+            });
+        }
+        long now = System.nanoTime();
+        lastAnswers.values().removeIf(answer -> answer.expiresNanos - now < 0);
+        boolean known = lastAnswers.keySet().containsAll(asked.keySet());
+        var _ = questions.ask(asked, known ? timeoutMs : Math.max(timeoutMs, SILENCE_MS));
+        Map<String, MountFiles> found = new LinkedHashMap<>();
+        for (String ident : asked.keySet()) {
+            Answer answer = lastAnswers.get(ident);
+            found.put(ident, answer == null ? SILENT : answer.files);
+        }
+        return found;
     }
 
     /** Daemons of earlier releases lack some of these files, which says nothing of their devices. */

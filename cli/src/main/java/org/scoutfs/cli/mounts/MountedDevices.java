@@ -1,8 +1,10 @@
 package org.scoutfs.cli.mounts;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -10,11 +12,15 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 
 /** The volume of a mount of this host, and its devices. */
 public record MountedDevices(String fsid, Path metaDevice, Path dataDevice) {
     private static final String META_OPTION = "metadev_path=";
+    private static final String META_FILE = "mount_options/metadev_path";
+    private static final int MAX_ATTEMPTS = 50;
+    private static final long RETRY_MS = 100;
 
     /**
      * @param directory anywhere within the mount
@@ -32,22 +38,13 @@ public record MountedDevices(String fsid, Path metaDevice, Path dataDevice) {
                     e);
         }
         String fsid = "%016x".formatted(ids.fsid());
-        String rid = "%016x".formatted(ids.rid());
-        List<MountFacts> here = MountFacts.all(MountFacts.RUN);
         try {
-            MountTable table = MountTable.read();
-            for (MountFacts mount : here) {
-                if (mount.rid().equals(rid)) {
-                    // Not by the daemon's own mount point: another volume may be mounted there by now.
-                    MountTable.Entry entry = table.around(directory.toRealPath());
-                    if (entry == null || !LocalMounts.isOurs(entry)) {
-                        throw new FsException(Errno.ENOENT, "'" + mount.mountPoint() + "' is not mounted any more");
-                    }
-                    return new MountedDevices(fsid, NameText.path(mount.metaDevice()), NameText.path(entry.source()));
-                }
+            MountTable.Entry entry = MountTable.read().around(directory.toRealPath());
+            if (entry != null && LocalMounts.isOurs(entry)) {
+                Path meta = askDaemon(MountFacts.RUN.resolve(Mount.ident(ids.fsid(), ids.rid())), directory);
+                return new MountedDevices(fsid, meta, NameText.path(entry.source()));
             }
             // The module's mounts name their devices in the mount table.
-            MountTable.Entry entry = table.around(directory.toRealPath());
             if (entry != null && entry.type().equals("scoutfs")) {
                 for (String option : entry.superOptions().split(",", -1)) {
                     if (option.startsWith(META_OPTION)) {
@@ -58,6 +55,19 @@ public record MountedDevices(String fsid, Path metaDevice, Path dataDevice) {
             }
         } catch (IOException e) {
             throw new FsException(Errno.EIO, "cannot read the mount table: " + Reason.of(e), e);
+        }
+        throw new FsException(Errno.ENOENT, "'" + NameText.of(directory) + "' is not mounted any more");
+    }
+
+    /** Returns the metadata device. It waits for a slow daemon without limit, as each call on the mount does. */
+    private static Path askDaemon(Path runtimeDirectory, Path directory) throws FsException, InterruptedException {
+        // A daemon that takes a mount over serves it a moment before its directory.
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && !Files.notExists(runtimeDirectory); attempt++) {
+            MountFiles said = MountFiles.read(runtimeDirectory, List.of(META_FILE));
+            if (said.has(META_FILE)) {
+                return NameText.path(said.get(META_FILE));
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
         }
         throw new FsException(
                 Errno.ENOENT,

@@ -32,7 +32,7 @@ tests:
           - exp_labels: {severity: critical, mount: f.1.r.2, instance: "a:1"}
             exp_annotations:
               summary: "f.1.r.2 on a:1: the daemon does not answer"
-              description: "If it has died, unmount and mount again; if it hangs, look for a device that does not answer."
+              description: "If it has died, unmount and mount again; if it lives, check the load of the host and its devices."
 
   - name: space runs out on both devices, seen from two hosts
     interval: 1m
@@ -93,6 +93,8 @@ tests:
         values: 3x10 2x10
       - series: 'scoutfs_mount_trouble{trouble="file_locks", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
+      - series: 'scoutfs_mount_trouble{trouble="file_lock_conflict", mountpoint="/mnt/a", instance="a:1"}'
+        values: 0x10 1x10
       - series: 'scoutfs_quorum_failed{fsid="1", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
       - series: 'scoutfs_archive_agent_up{store="/tape", instance="a:1"}'
@@ -128,7 +130,16 @@ tests:
           - exp_labels: {severity: warning, trouble: file_locks, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: file locks do not hold across hosts"
-              description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local."
+              description: "Give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module refuses both, and keeps its locks local. 'scoutfs locks' names the mounts."
+      - alertname: ScoutfsFileLocksConflict
+        eval_time: 50s
+      - alertname: ScoutfsFileLocksConflict
+        eval_time: 60s
+        exp_alerts:
+          - exp_labels: {severity: critical, trouble: file_lock_conflict, mountpoint: /mnt/a, instance: "a:1"}
+            exp_annotations:
+              summary: "/mnt/a on a:1: programs on two hosts hold conflicting file locks"
+              description: "'scoutfs locks' names the files and the programs: stop one program, and check the file."
       - alertname: ScoutfsQuorumLeft
         eval_time: 50s
       - alertname: ScoutfsQuorumLeft

@@ -19,7 +19,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }} on {{ $labels.instance }}: the daemon does not answer"
-          description: "If it has died, unmount and mount again; if it hangs, look for a device that does not answer."
+          description: "If it has died, unmount and mount again; if it lives, check the load of the host and its devices."
 
       - alert: ScoutfsDaemonGivenUp
         expr: scoutfs_mount_given_up == 1
@@ -166,13 +166,21 @@ groups:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: this mount takes no part in elections any more"
           description: "Unmount it and mount it again; until then one host less can die."
 
+      - alert: ScoutfsFileLocksConflict
+        expr: scoutfs_mount_trouble{trouble="file_lock_conflict"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs on two hosts hold conflicting file locks"
+          description: "'scoutfs locks' names the files and the programs: stop one program, and check the file."
+
       - alert: ScoutfsFileLocksLocal
         expr: scoutfs_mount_trouble{trouble="file_locks"} == 1
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: file locks do not hold across hosts"
-          description: "Mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local."
+          description: "Give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module refuses both, and keeps its locks local. 'scoutfs locks' names the mounts."
 
       - alert: ScoutfsNoLeader
         expr: scoutfs_leader_connected == 0 or scoutfs_stall_seconds{kind="majority"}

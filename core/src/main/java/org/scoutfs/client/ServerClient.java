@@ -3,6 +3,7 @@ package org.scoutfs.client;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
@@ -65,6 +66,8 @@ public final class ServerClient
     private volatile @Nullable FileLockHandler fileLocks;
     private volatile @Nullable OpenInodeBits openInodes;
     private volatile @Nullable Supplier<HealthProbe.Answer> health;
+    private volatile LongSupplier silenceTimeoutMs = () -> Long.MAX_VALUE;
+    private volatile boolean watched;
     private volatile Runnable probeWrites = () -> {};
     private volatile Runnable syncLogTrees = () -> {};
     private final ActivityReports activity = new ActivityReports();
@@ -132,6 +135,9 @@ public final class ServerClient
         return new ClientEvents() {
             @Override
             public void connected(InetAddr server, long term, boolean newServer) {
+                if (newServer) {
+                    watched = false;
+                }
                 FileLockHandler handler = fileLocks;
                 if (handler != null) {
                     handler.connected(term, network.serverKnows(Command.FILE_LOCKS));
@@ -170,6 +176,16 @@ public final class ServerClient
     /** What answers the server's probes, without waiting. Set before {@link #start}. */
     public void setHealth(Supplier<HealthProbe.Answer> source) {
         health = source;
+    }
+
+    /** Sets the mount option fence_silence_timeout_ms, within which a silent connection has to be replaced. */
+    public void setSilenceTimeoutMs(LongSupplier option) {
+        silenceTimeoutMs = option;
+    }
+
+    /** Whether the last server has sent a probe, and so fences mounts whose devices hang. */
+    public boolean isWatched() {
+        return watched;
     }
 
     /** Starts a test write to each device, without waiting, when the server asks. Set before {@link #start}. */
@@ -549,8 +565,9 @@ public final class ServerClient
         OpenInoMapArgs args = OpenInoMapArgs.of(request.payload());
         Supplier<HealthProbe.Answer> source = health;
         if (source != null && HealthProbe.isProbe(args)) {
+            watched = true;
             if (!args.equals(HealthProbe.SINGLE)) {
-                request.expectMore();
+                request.expectMore(silenceTimeoutMs.getAsLong());
             }
             if (args.equals(HealthProbe.WRITE_TEST)) {
                 probeWrites.run();

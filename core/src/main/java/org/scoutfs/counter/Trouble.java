@@ -24,7 +24,9 @@ public enum Trouble {
     /** A daemon of the mount has died lately, and this one follows it. */
     RESTARTED,
     /** File locks do not hold on all hosts, although they were asked to, or a program has taken one lately. */
-    FILE_LOCKS;
+    FILE_LOCKS,
+    /** A program holds a file lock that excludes one which a program on another mount holds. */
+    FILE_LOCK_CONFLICT;
 
     /** As the runtime directory and the metrics name it. */
     public String word() {

@@ -205,7 +205,7 @@ final class FileLockTable {
         }
         boolean alone = file.alone || leader.decidesAlone();
         Held obstacle = file.obstacle(request.lock);
-        if (obstacle == null && (alone || file.covers(request.lock))) {
+        if (obstacle == null && (alone || (!request.audits && file.covers(request.lock)))) {
             return grant(file, request);
         }
         if (obstacle != null && !request.waits()) {

@@ -41,6 +41,7 @@ public final class FileLocks implements FileLockHandler {
     private final HeldLocks ranges;
     private final LeaderSession leader;
     private final FileLockTable table;
+    private final LockAudit audit;
     private volatile boolean ended;
 
     /**
@@ -64,6 +65,16 @@ public final class FileLocks implements FileLockHandler {
                 scope,
                 counters.get("file_lock_notices_sent"));
         this.table = new FileLockTable(ranges, leader, limit, clock, this::locked);
+        this.audit = new LockAudit(
+                table,
+                leader,
+                clock,
+                counters.troubles(),
+                step -> locked(() -> {
+                    if (!ended) {
+                        step.run();
+                    }
+                }));
         counters.gauge("file_locks", this::count);
     }
 
@@ -229,6 +240,10 @@ public final class FileLocks implements FileLockHandler {
     public void connected(long term, boolean capable) {
         locked(() -> {
             if (leader.connected(term, capable)) {
+                // Without a session the locks were granted here alone, or by a predecessor that may have done so.
+                if (!leader.isOpen() && !leader.decidesAlone()) {
+                    audit.suspectAll();
+                }
                 table.beginSession();
             }
         });

@@ -28,6 +28,7 @@ final class LeaderSession {
     private boolean matters;
 
     private Reach logged = Reach.ALL;
+    private boolean audited = true;
 
     /** @param generation how many daemons have had the mount before */
     LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent) {
@@ -113,9 +114,15 @@ final class LeaderSession {
         reaches(reach);
     }
 
+    /** The log gives the all-clear only when the {@link LockAudit} has found no conflict. */
+    void setAudited(boolean clean) {
+        audited = clean;
+        reaches(reach);
+    }
+
     private void reaches(Reach now) {
         reach = now;
-        if (!matters || now == logged || now == Reach.UNKNOWN) {
+        if (!matters || now == logged || now == Reach.UNKNOWN || (now == Reach.ALL && !audited)) {
             return;
         }
         logged = now;

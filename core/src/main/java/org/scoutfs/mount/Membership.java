@@ -1,11 +1,13 @@
 package org.scoutfs.mount;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.host.NetworkGuard;
 import org.scoutfs.host.Networks;
+import org.scoutfs.quorum.DeafMembers;
 import org.scoutfs.quorum.EarlierLeaders;
 import org.scoutfs.quorum.Outages;
 import org.scoutfs.quorum.QuorumAgent;
@@ -134,6 +136,11 @@ final class Membership implements AutoCloseable {
     boolean isLeaderless() {
         QuorumAgent running = agent;
         return running != null && running.isLeaderless();
+    }
+
+    List<DeafMembers.Member> deafMembers() {
+        QuorumAgent running = agent;
+        return running == null ? List.of() : running.deafMembers();
     }
 
     /** The cluster has an item of this mount. */

@@ -26,6 +26,7 @@ import org.scoutfs.host.Networks;
 import org.scoutfs.host.secure.SecureHost;
 import org.scoutfs.net.ClientEvents;
 import org.scoutfs.net.ConnectionStatus;
+import org.scoutfs.quorum.DeafMembers;
 import org.scoutfs.quorum.DeviceStalls;
 import org.scoutfs.quorum.LeaderFinder;
 import org.scoutfs.quorum.QuorumStatus;
@@ -402,6 +403,11 @@ public final class Mount implements AutoCloseable {
     public List<HoldUp> silentMounts() {
         Server server = parts.membership.server();
         return server == null ? List.of() : server.silentMounts();
+    }
+
+    /** Returns the other members that ask for votes although the cluster has a leader. */
+    public List<DeafMembers.Member> deafMembers() {
+        return parts.membership.deafMembers();
     }
 
     /** Whether this member of the quorum gets no heartbeats, and does not lead. */

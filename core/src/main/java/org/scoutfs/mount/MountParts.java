@@ -53,6 +53,7 @@ final class MountParts {
 
     private final MountContext mount;
     private final TakeoverWatch takeover;
+    private final Withdrawal withdrawal;
     private final SwitchWatch switches;
     private final @Nullable Conversation conversation;
     private final @Nullable LockNotes lockNotes;
@@ -78,6 +79,7 @@ final class MountParts {
             this.membership = new Membership(mount, storage, fences);
             this.client = client(events);
             this.takeover = new TakeoverWatch(mount, storage.quorumBlocks, events);
+            this.withdrawal = new Withdrawal(host, storage.health, client, events::evicted);
             this.locks = new LockClient(client, host, counters, mount.options().getInt(MountOption.LOCK_IDLE_COUNT));
             this.lockNotes = ledger == null ? null : new LockNotes(locks, ledger);
             this.fileLocks = new FileLocks(
@@ -151,6 +153,7 @@ final class MountParts {
         client.setFileLockList(() -> LockReport.ofEmbedded(fileLocks).text());
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setHealth(() -> storage.health.answer(client.unanswered() > 0));
+        client.setSilenceTimeoutMs(() -> mount.options().get(MountOption.FENCE_SILENCE_TIMEOUT_MS));
         client.setProbeWrites(storage.health::probeWrites);
         client.setSyncLogTrees(transactions::requestCommit);
     }
@@ -176,6 +179,7 @@ final class MountParts {
         startTransactions(firstTransaction);
         files.fileSystem.start();
         mergeWorker.start();
+        withdrawal.start();
     }
 
     private void join() throws FsException {
@@ -285,6 +289,7 @@ final class MountParts {
         departure.close();
         takeover.close();
         client.close();
+        withdrawal.close();
         membership.close();
         locks.destroy();
         files.data.close();

@@ -97,6 +97,8 @@ public final class Association {
     /** On a client: the term of the last server that has probed it regularly. */
     private volatile long probedTerm;
 
+    private volatile long silenceTimeoutMs;
+
     private Association(long rid, boolean ofServer, long term, long firstSeq, Handlers handlers, NetCounters counters) {
         this.rid = rid;
         this.ofServer = ofServer;
@@ -329,8 +331,14 @@ public final class Association {
         return true;
     }
 
-    void probedIn(long serverTerm) {
+    void probedIn(long serverTerm, long timeoutMs) {
+        silenceTimeoutMs = timeoutMs;
         probedTerm = serverTerm;
+    }
+
+    /** The silence after which a server that {@linkplain #isProbedBy probes} this client fences it. */
+    long silenceTimeoutMs() {
+        return silenceTimeoutMs;
     }
 
     /** Whether the server of this term keeps sending to this client. */
@@ -602,7 +610,7 @@ public final class Association {
     }
 
     /** Sends what the peer answers at once, to find out whether it lives. */
-    void probe(Command command, byte[] payload) {
+    public void probe(Command command, byte[] payload) {
         try {
             send(command, payload, ResponseHandler.IGNORE);
         } catch (FsException e) {

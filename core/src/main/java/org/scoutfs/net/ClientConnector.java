@@ -134,7 +134,7 @@ final class ClientConnector {
         if (link == null) {
             return false;
         }
-        try (LeaderWatch watch = new LeaderWatch(host, locator, link, location.term(), association::isProbedBy)) {
+        try (LeaderWatch watch = new LeaderWatch(host, locator, link, location.term(), association)) {
             return network.setLink(link) && converse(link, watch, location);
         } catch (ProtocolException e) {
             counters.recvInvalidMessage.increment();
@@ -244,7 +244,7 @@ final class ClientConnector {
         lastProblem = "";
         missing = "";
         events.connected(location.address(), term, newServer);
-        receive(link, term);
+        receive(link, watch, term);
         association.detach(link);
         link.close("done");
         association.awaitHandlers();
@@ -263,7 +263,7 @@ final class ClientConnector {
         return greetings.answer(frame, id);
     }
 
-    private void receive(Link link, long term) {
+    private void receive(Link link, LeaderWatch watch, long term) {
         long greeted = host.clock().nanoTime();
         boolean silent = true;
         try {
@@ -276,7 +276,7 @@ final class ClientConnector {
         } catch (IOException e) {
             link.shut(String.valueOf(e.getMessage()));
         }
-        signs.ended(term, silent, host.clock().nanoTime() - greeted);
+        signs.ended(term, silent && !watch.hasReplaced(), host.clock().nanoTime() - greeted);
     }
 
     /** Why this mount must think that it was evicted; null if it need not. */

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -39,7 +38,9 @@ final class LeaderWatch implements AutoCloseable {
     private final Host host;
     private final ServerLocator locator;
     private final Link link;
-    private final LongPredicate isProbedBy;
+    private final Association association;
+
+    private volatile boolean replaced;
 
     // Of one poll at a time.
     private long received;
@@ -60,8 +61,8 @@ final class LeaderWatch implements AutoCloseable {
     private boolean closed;
 
     /** Begins to watch; {@code term} is that in which the server was found, which may be less than it says itself. */
-    LeaderWatch(Host host, ServerLocator locator, Link link, long term, LongPredicate isProbedBy) {
-        this.isProbedBy = isProbedBy;
+    LeaderWatch(Host host, ServerLocator locator, Link link, long term, Association association) {
+        this.association = association;
         this.host = host;
         this.locator = locator;
         this.link = link;
@@ -74,6 +75,11 @@ final class LeaderWatch implements AutoCloseable {
         if (Long.compareUnsigned(serverTerm, term) > 0) {
             term = serverTerm;
         }
+    }
+
+    /** Whether this watch has closed the connection because it was silent. */
+    boolean hasReplaced() {
+        return replaced;
     }
 
     private synchronized void schedule() {
@@ -97,7 +103,11 @@ final class LeaderWatch implements AutoCloseable {
                 return;
             }
             noteSilence();
-            if (found != null && silentMs >= SILENT_MS && isProbedBy.test(found.term()) && isReachable()) {
+            if (found != null
+                    && association.isProbedBy(found.term())
+                    && silentMs >= Math.min(SILENT_MS, association.silenceTimeoutMs() / 2)
+                    && isReachable()) {
+                replaced = true;
                 link.shut("nothing received for " + silentMs + " ms");
                 return;
             }
@@ -111,7 +121,7 @@ final class LeaderWatch implements AutoCloseable {
         long before = received;
         received = link.received();
         silentMs = received == before ? silentMs + pauseMs : 0;
-        pauseMs = silentMs > 0 && isProbedBy.test(term) ? FAST_POLL_MS : POLL_MS;
+        pauseMs = silentMs > 0 && association.isProbedBy(term) ? FAST_POLL_MS : POLL_MS;
     }
 
     /** Only a server that sends probes may be asked so: one of the kernel module would stop (R31). */

@@ -30,6 +30,9 @@ final class Election {
     /** Chances to stand that a member leaves to the others if it would be a poor leader. */
     static final int CHANCES_TO_PASS = 4;
 
+    /** A leader moves so far beyond the term of a plain candidate, which takes three seconds to catch up. */
+    static final long TERMS_AHEAD = 10;
+
     private static final int NO_LEADER = -1;
     private static final Logger LOG = System.getLogger("org.scoutfs.quorum");
 
@@ -71,6 +74,16 @@ final class Election {
 
         /** Whether a majority of the members hear this one and are heard. */
         boolean hasMajority();
+
+        /** Whether a member sends no reports, as those of the kernel module and of earlier releases. */
+        default boolean isPlain(int slot) {
+            return false;
+        }
+
+        /** Whether an outage of the storage may still keep the last leader from recording its stop. */
+        default boolean mayLeaderLackDevice() {
+            return false;
+        }
     }
 
     private final int slot;
@@ -81,6 +94,7 @@ final class Election {
     private final ServerControl server;
     private final Effects effects;
     private final Support support;
+    private final PlainCandidates plainCandidates;
     private final HeartbeatDelays delays = new HeartbeatDelays();
     private final Counter elected;
     private final Counter serverStopping;
@@ -154,6 +168,7 @@ final class Election {
             case FOLLOW -> armElectionTimeout();
             case MAY_LEAD -> armHeartbeatTimeout();
         }
+        this.plainCandidates = new PlainCandidates(clock, deadline);
     }
 
     Role role() {
@@ -204,7 +219,7 @@ final class Election {
      */
     void abdicate() {
         server.stop();
-        resign(term);
+        resign();
         abdicated = true;
         abdicationEnd = clock.getAsLong() + MILLISECONDS.toNanos(EarlierLeaders.FENCE_WAIT_MS);
     }
@@ -243,6 +258,9 @@ final class Election {
             return;
         }
         abdicated = false;
+        if (role == Role.LEADER && received != null && isPlainRequest(received)) {
+            overtake(received);
+        }
         QuorumMessage message = received != null && counts(received) ? received : null;
         if (message != null && Long.compareUnsigned(message.term(), term) > 0) {
             adopt(message);
@@ -281,7 +299,31 @@ final class Election {
                     && role != Role.LEADER
                     && Long.compareUnsigned(message.term(), leaderTerm) >= 0;
         }
+        if (isPlainRequest(message) && message.from() != leader) {
+            return leader == NO_LEADER
+                    && serverStartTerm == 0
+                    && !support.mayLeaderLackDevice()
+                    && plainCandidates.mayVote(!support.mayStand());
+        }
         return message.type() != QuorumMessage.Type.REQUEST_VOTE || !keepsLeader(message.from());
+    }
+
+    private boolean isPlainRequest(QuorumMessage message) {
+        return message.type() == QuorumMessage.Type.REQUEST_VOTE && votesNeeded > 1 && support.isPlain(message.from());
+    }
+
+    /**
+     * A plain candidate ignores heartbeats of lower terms, so the leader goes on in a higher one. Its server keeps
+     * running in the term of its ELECT. The answers of a majority show that no other server has replaced it.
+     */
+    private void overtake(QuorumMessage request) {
+        long ahead = request.term() + TERMS_AHEAD;
+        if (Long.compareUnsigned(request.term(), term) > 0
+                && Long.compareUnsigned(ahead, term) > 0
+                && server.hasMajority()) {
+            term = ahead;
+            heartbeat();
+        }
     }
 
     /** A candidate that does not hear a healthy leader must not depose it. A leader that stands has stopped. */
@@ -322,6 +364,7 @@ final class Election {
         if (message.type() == QuorumMessage.Type.HEARTBEAT) {
             follow(message);
         } else if (message.type() == QuorumMessage.Type.RESIGNATION && role == Role.FOLLOWER) {
+            plainCandidates.leaderResigned();
             leader = NO_LEADER;
             armElectionTimeout();
         }
@@ -331,6 +374,7 @@ final class Election {
         if (role == Role.CANDIDATE) {
             follow();
         }
+        plainCandidates.leaderHeard();
         leader = heartbeat.from();
         leaderTerm = heartbeat.term();
         heartbeatNanos = clock.getAsLong();
@@ -395,6 +439,7 @@ final class Election {
 
     private void lead() throws FsException {
         elected.increment();
+        plainCandidates.leaderHeard();
         role = Role.LEADER;
         delays.clear();
         leaderTerm = term;
@@ -413,10 +458,10 @@ final class Election {
     /** Follows what the own server does, and stops it when it must not run any more. */
     private void watchServer() throws FsException {
         if (role == Role.LEADER && !fenceWritten && server.state() == State.UP) {
-            fenceWritten = effects.record(QuorumBlockEvent.FENCE, term);
+            fenceWritten = effects.record(QuorumBlockEvent.FENCE, serverStartTerm);
         }
         State state = server.state();
-        boolean mayRun = role == Role.LEADER && term == serverStartTerm && !leaving;
+        boolean mayRun = role == Role.LEADER && !leaving;
         if (!mayRun && (state == State.STARTING || state == State.UP)) {
             serverShutdown.increment();
             server.stop();
@@ -431,22 +476,21 @@ final class Election {
      * this mount (R9): so a leader that cannot write it goes on with heartbeats.
      */
     private void recordStop() throws FsException {
-        long stopped = serverStartTerm;
-        if (!effects.record(QuorumBlockEvent.STOP, stopped)) {
+        if (!effects.record(QuorumBlockEvent.STOP, serverStartTerm)) {
             return;
         }
         serverStartTerm = 0;
         if (role == Role.LEADER) {
-            resign(stopped);
+            resign();
         }
     }
 
-    private void resign(long ledTerm) {
+    private void resign() {
         follow();
         failedAsLeader = true;
         chancesPassed = 0;
         armElectionTimeout();
-        effects.sendToAll(QuorumMessage.Type.RESIGNATION, ledTerm);
+        effects.sendToAll(QuorumMessage.Type.RESIGNATION, term);
         delays.clear();
     }
 

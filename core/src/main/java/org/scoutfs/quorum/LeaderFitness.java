@@ -34,6 +34,7 @@ final class LeaderFitness {
     private long lastNanos;
     private long metadataNanos;
     private long dataNanos;
+    private boolean handsOver;
 
     LeaderFitness(HostClock clock, DeviceHealth devices, MemberReports members, ServerControl server) {
         this.clock = clock;
@@ -48,7 +49,16 @@ final class LeaderFitness {
         long now = clock.nanoTime();
         long step = Math.min(now - lastNanos, MAX_STEP_NANOS);
         lastNanos = now;
-        boolean metadataElsewhere = members.couldOthersLead(MemberReport::metadataWorks);
+        handsOver &= leads;
+        if (leads && !handsOver && server.hasPlainMajority()) {
+            // They could elect each other and fence this host at any time, and they do not report their devices.
+            LOG.log(
+                    Level.INFO,
+                    "this host hands the lead over, since most members run the kernel module or an earlier release");
+            handsOver = true;
+            return Verdict.STEP_DOWN;
+        }
+        boolean metadataElsewhere = handsOver || members.couldOthersLead(MemberReport::metadataWorks);
         boolean bothElsewhere = members.couldOthersLead(other -> other.metadataWorks() && other.dataWorks());
         metadataNanos = Math.min(count(metadataNanos, step, metadataElsewhere), stalls.metadataNanos());
         dataNanos = Math.min(count(dataNanos, step, bothElsewhere), stalls.dataNanos());

@@ -33,10 +33,23 @@ final class MemberReports implements Election.Support {
     private final int votesNeeded;
     private final HostClock clock;
     private final DeviceHealth devices;
+    private final Outages outages;
     private final @Nullable Stamped[] received = new Stamped[QuorumConfig.SLOTS];
     private final @Nullable Stamped[] sent = new Stamped[QuorumConfig.SLOTS];
 
+    /** For a member that knows of no outages. */
     MemberReports(QuorumSocket socket, QuorumConfig config, int slot, HostClock clock, DeviceHealth devices) {
+        this(socket, config, slot, clock, devices, new Outages(clock));
+    }
+
+    MemberReports(
+            QuorumSocket socket,
+            QuorumConfig config,
+            int slot,
+            HostClock clock,
+            DeviceHealth devices,
+            Outages outages) {
+        this.outages = outages;
         this.socket = socket;
         this.config = config;
         this.slot = slot;
@@ -97,6 +110,16 @@ final class MemberReports implements Election.Support {
         return 1 + count(any -> true) >= votesNeeded;
     }
 
+    @Override
+    public boolean isPlain(int other) {
+        return !isWithin(received[other], FRESH_NANOS, clock.nanoTime());
+    }
+
+    @Override
+    public boolean mayLeaderLackDevice() {
+        return outages.mayLeaderLackDevice();
+    }
+
     /**
      * Whether the other members could lead without this one. A slot that sends no reports may belong to the kernel
      * module or an earlier release and is counted, but only beside a member that has shown that the device is there.
@@ -104,9 +127,8 @@ final class MemberReports implements Election.Support {
     boolean couldOthersLead(Predicate<MemberReport> deviceWorks) {
         int witnesses = count(deviceWorks);
         int unknown = 0;
-        long now = clock.nanoTime();
         for (int other = 0; other < QuorumConfig.SLOTS; other++) {
-            unknown += other != slot && config.isPresent(other) && !isWithin(received[other], FRESH_NANOS, now) ? 1 : 0;
+            unknown += other != slot && config.isPresent(other) && isPlain(other) ? 1 : 0;
         }
         return witnesses > 0 && witnesses + unknown >= votesNeeded;
     }

@@ -12,6 +12,8 @@ public final class Outages {
     /** Before the first leader a missing majority is only a host that boots later. */
     private boolean hadLeader;
 
+    private boolean lostDeviceSinceLeader;
+
     private volatile long graceEnd;
     private volatile long deviceGraceEnd;
 
@@ -24,6 +26,7 @@ public final class Outages {
     /** A leader works: what happened before has not harmed it. */
     void leaderSeen() {
         hadLeader = true;
+        lostDeviceSinceLeader = false;
         graceEnd = clock.nanoTime();
     }
 
@@ -38,12 +41,18 @@ public final class Outages {
     /** As {@link #note}, of the metadata device. */
     void noteDevice(long graceNanos) {
         note(graceNanos);
+        lostDeviceSinceLeader = hadLeader;
         deviceGraceEnd = clock.nanoTime() + graceNanos;
     }
 
     /** Whether other hosts may still be without the metadata device, and so cannot find a new server. */
     public boolean isDeviceOutageRecent() {
         return deviceGraceEnd - clock.nanoTime() > 0;
+    }
+
+    /** Whether the last leader may still be without the metadata device. Only for the agent's thread. */
+    boolean mayLeaderLackDevice() {
+        return lostDeviceSinceLeader && isDeviceOutageRecent();
     }
 
     boolean isRecent() {

@@ -65,6 +65,7 @@ public final class QuorumAgent implements AutoCloseable {
     private final Outages outages;
     private final MemberReports members;
     private final LeaderFitness fitness;
+    private final DeafMembers deafMembers;
 
     private volatile boolean mustMarkJoined;
     private volatile boolean leaderless;
@@ -97,7 +98,8 @@ public final class QuorumAgent implements AutoCloseable {
         this.ownBlock = new OwnQuorumBlock(blocks, slot, rid, host.clock(), counters);
         this.devices = devices;
         this.outages = outages;
-        this.members = new MemberReports(socket, config, slot, host.clock(), devices);
+        this.members = new MemberReports(socket, config, slot, host.clock(), devices, outages);
+        this.deafMembers = new DeafMembers(config, host.clock());
         this.fitness = new LeaderFitness(host.clock(), devices, members, server);
         this.status = idle();
     }
@@ -225,6 +227,11 @@ public final class QuorumAgent implements AutoCloseable {
         return leaderless && failure == null;
     }
 
+    /** Returns the members that ask for votes although this one has a leader. */
+    public List<DeafMembers.Member> deafMembers() {
+        return deafMembers.list();
+    }
+
     /** Why this mount takes no part in quorum any more; null while it does. */
     public @Nullable FsException failure() {
         return failure;
@@ -263,6 +270,11 @@ public final class QuorumAgent implements AutoCloseable {
                 QuorumMessage received = receive(election);
                 if (!forced) {
                     election.pass(received);
+                }
+                if (received != null
+                        && received.type() == QuorumMessage.Type.REQUEST_VOTE
+                        && !election.isLeaderless()) {
+                    deafMembers.asked(received.from());
                 }
                 if (mustMarkJoined && !leaving && !forced) {
                     mustMarkJoined = !ownBlock.tryMarkJoined();

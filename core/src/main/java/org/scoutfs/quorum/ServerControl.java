@@ -34,6 +34,16 @@ public interface ServerControl {
         STUCK
     }
 
+    /** Whether a majority of the members have just answered this server, and reach the metadata device. */
+    default boolean hasMajority() {
+        return false;
+    }
+
+    /** Whether the plain members that answer this server are a majority by themselves. */
+    default boolean hasPlainMajority() {
+        return false;
+    }
+
     default OwnMount ownMount() {
         return OwnMount.HARMLESS;
     }

@@ -150,6 +150,10 @@ final class LogFinalizer {
             noFinalized.increment();
             return Outcome.UNCHANGED;
         }
+        if (!want && survey.othersActive.stream().anyMatch(other -> peers.isUnfit(other.rid()))) {
+            // No merge can start until that mount is back or fenced, and each commit would wait for it in vain.
+            return Outcome.UNCHANGED;
+        }
         askToSync(survey.othersActive);
         if (stored && !finalizeStep(ours, false)) {
             return Outcome.AGAIN;

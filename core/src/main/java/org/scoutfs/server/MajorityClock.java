@@ -16,6 +16,7 @@ final class MajorityClock {
     private volatile long confirmed;
     private volatile boolean started;
     private volatile long backoffEnd;
+    private volatile long gapEnd;
 
     /** @param othersNeeded members that make a majority together with the server's own */
     MajorityClock(int othersNeeded) {
@@ -43,6 +44,9 @@ final class MajorityClock {
         } else if (step > maxStepNanos && now + step + maxStepNanos - backoffEnd > 0) {
             backoffEnd = now + step + maxStepNanos;
         }
+        if (!started || step > maxStepNanos) {
+            gapEnd = now;
+        }
         confirmed = now - age;
         started = true;
         return Math.min(step, maxStepNanos);
@@ -59,6 +63,11 @@ final class MajorityClock {
      */
     boolean isAfterGap(long now) {
         return started && backoffEnd - now > 0;
+    }
+
+    /** Returns how long this clock has run without a gap. */
+    long steadyNanos(long now) {
+        return now - gapEnd;
     }
 
     /** The last moment that a majority has confirmed. */

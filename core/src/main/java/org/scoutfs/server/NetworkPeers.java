@@ -2,6 +2,7 @@ package org.scoutfs.server;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.Command;
@@ -12,9 +13,11 @@ import org.scoutfs.net.ServerNetwork;
 /** The mounts that are connected through the server's network. */
 final class NetworkPeers implements Peers {
     private final ServerNetwork network;
+    private final LongPredicate unfit;
     private final Map<Command, ResponseHandler> responses = new EnumMap<>(Command.class);
 
-    NetworkPeers(ServerNetwork network) {
+    NetworkPeers(ServerNetwork network, LongPredicate unfit) {
+        this.unfit = unfit;
         this.network = network;
     }
 
@@ -52,5 +55,10 @@ final class NetworkPeers implements Peers {
                 }
             }
         };
+    }
+
+    @Override
+    public boolean isUnfit(long rid) {
+        return unfit.test(rid);
     }
 }

@@ -37,4 +37,9 @@ interface Peers {
          */
         void fail(FsException error) throws FsException;
     }
+
+    /** Whether a mount is silent or lacks the metadata device, so that it will not commit soon. */
+    default boolean isUnfit(long rid) {
+        return false;
+    }
 }

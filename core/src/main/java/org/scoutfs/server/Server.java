@@ -150,6 +150,18 @@ public final class Server implements ServerControl {
         return running == null ? OwnMount.HARMLESS : running.watchdog().ownMount();
     }
 
+    @Override
+    public boolean hasMajority() {
+        ServerRun running = running();
+        return running != null && running.hasMajority();
+    }
+
+    @Override
+    public boolean hasPlainMajority() {
+        ServerRun running = running();
+        return running != null && running.watchdog().hasPlainMajority();
+    }
+
     /** Whether it leads, and a mount has greeted it and was not given up since. */
     public boolean serves(long rid) {
         ServerRun running = running();

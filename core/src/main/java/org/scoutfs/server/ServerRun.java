@@ -70,7 +70,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
                 config.host().clock(),
                 stop,
                 config.options());
-        NetworkPeers peers = new NetworkPeers(network);
+        NetworkPeers peers = new NetworkPeers(network, rid -> watchdog().isUnfit(rid));
         this.recovery = new RecoveryTracker(config.host().clock(), this);
         this.moves = new LockMoves(config.host().clock(), config.options().slowOperationMs());
         this.locks = new LockServer(peers, volume::nextSeq, recovery::inProgress, moves, config.counters());
@@ -254,6 +254,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
     @Override
     public void attached(Association association, boolean firstContact) {
         long rid = association.rid();
+        watchdog.greeted(association);
         // With one more who can vote another one may leave.
         farewellWorker.wake();
         if (firstContact) {

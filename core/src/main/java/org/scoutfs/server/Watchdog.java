@@ -36,7 +36,11 @@ final class Watchdog {
     private static final long MAX_TICK_NANOS = MILLISECONDS.toNanos(500);
     private static final int TICKS_PER_TIMEOUT = 10;
     /** For mounts that are no witnesses and under no suspicion. There may be thousands. */
-    private static final long RARE_PROBES_NANOS = SECONDS.toNanos(10);
+    private static final long MAX_PROBE_INTERVAL_NANOS = MILLISECONDS.toNanos(900);
+
+    private static final int PROBES_PER_TIMEOUT = 20;
+    /** For the leader's own mount if it is no witness: that connection cannot be cut. */
+    private static final long OWN_PROBE_INTERVAL_NANOS = SECONDS.toNanos(10);
     /**
      * Beyond the heartbeat timeout. A leader that is cut off is replaced by then, and fenced at once: had it stopped in
      * order, the others would wait for it to come back.
@@ -92,6 +96,10 @@ final class Watchdog {
     private long aloneNanos;
     private volatile List<HoldUp> holdUps = List.of();
     private volatile List<HoldUp> silent = List.of();
+    /** The leader's own mount has left for a later server. Plain members stay, and would pass for a majority. */
+    private volatile boolean superseded;
+
+    private volatile boolean plainMajority;
     private volatile OwnMount ownMount = OwnMount.HARMLESS;
 
     Watchdog(ServerConfig config, int votesNeeded, ServerNetwork network, Subject subject) {
@@ -134,10 +142,23 @@ final class Watchdog {
         stop.set();
     }
 
+    /** Shows a mount that has just greeted that probes will follow: its network may fail before the next round. */
+    void greeted(Association association) {
+        if (association.rid() != ownRid && association.knows(Command.FILE_LOCKS)) {
+            association.probe(Command.OPEN_INO_MAP, HealthProbe.REGULAR.toBytes());
+        }
+    }
+
     /** Whether a majority answers and reaches the metadata device: only then a mount's silence is its own fault. */
     boolean hasMajority() {
-        return withMetadata.isRunning(clock.nanoTime())
+        return !superseded
+                && withMetadata.isRunning(clock.nanoTime())
                 && rules.devices().stalls().metadataWorks();
+    }
+
+    /** Whether the members that answer probes without knowing them are a majority by themselves. */
+    boolean hasPlainMajority() {
+        return plainMajority;
     }
 
     /** Whether a mount is silent or lacks its devices, and so cannot be counted on for a majority. */
@@ -170,13 +191,21 @@ final class Watchdog {
         mounts.keySet().retainAll(addresses.keySet());
 
         DeviceStalls own = rules.devices().stalls();
-        checkMajority(now, answering.advance(now, confirmations(greeted, any -> true), maxStepNanos), maxStepNanos);
+        superseded = votesNeeded > 1 && greeted.containsKey(ownRid) && !network.isConnected(ownRid);
+        checkMajority(now, greeted, maxStepNanos);
         long step = own.metadataWorks()
                 ? withMetadata.advance(now, confirmations(greeted, WatchedMount.Answer::metadataWorks), maxStepNanos)
                 : 0;
         long devicesStep = own.bothWork()
                 ? withDevices.advance(now, confirmations(greeted, WatchedMount.Answer::devicesWork), maxStepNanos)
                 : 0;
+
+        plainMajority = votesNeeded > 1
+                && confirmations(
+                                        greeted,
+                                        answer -> answer.health() == null && now - answer.askedNanos() <= maxStepNanos)
+                                .size()
+                        >= votesNeeded;
 
         // Mounts that wait for the stalled one write nothing, so their reads would pass for working devices.
         boolean testWrites = mounts.values().stream().anyMatch(WatchedMount::beginsToStall);
@@ -200,7 +229,7 @@ final class Watchdog {
             Owed demand = owed.get(rid);
             WatchedMount.Times times =
                     mount.elapse(withMetadata.confirmed(), step, devicesStep, demand == null ? null : demand.token);
-            String verdict = verdict(rid, times, demand, now);
+            String verdict = verdict(rid, times, demand, isOverdue(rid, mount, times, maxStepNanos, now), now);
             if (demand != null) {
                 found.add(new HoldUp(
                         rid, entry.getValue(), demand.what, now - demand.sinceNanos, cause(rid, mount, now)));
@@ -216,7 +245,8 @@ final class Watchdog {
             }
             MountedClient client = greeted.get(rid);
             boolean witness = votesNeeded > 1 && client != null && client.isQuorumMember();
-            probe(rid, mount, witness ? toWitnesses : HealthProbe.SINGLE, demand != null, witness && anyOverdue, now);
+            OpenInoMapArgs question = witness ? toWitnesses : rid == ownRid ? HealthProbe.SINGLE : HealthProbe.REGULAR;
+            probe(rid, mount, question, witness || demand != null, witness && anyOverdue, now);
         }
         found.sort(Comparator.comparingLong(HoldUp::nanos).reversed());
         holdUps = List.copyOf(found);
@@ -237,8 +267,11 @@ final class Watchdog {
         return moments;
     }
 
-    private void checkMajority(long now, long step, long maxStepNanos) throws FsException {
-        aloneNanos = step > 0 || votesNeeded == 1 ? 0 : aloneNanos + Math.min(now - lastTickNanos, maxStepNanos);
+    private void checkMajority(long now, Map<Long, MountedClient> greeted, long maxStepNanos) throws FsException {
+        boolean wasStarted = answering.isStarted();
+        long step = answering.advance(now, confirmations(greeted, any -> true), maxStepNanos);
+        boolean answered = step > 0 || answering.isStarted() != wasStarted;
+        aloneNanos = answered || votesNeeded == 1 ? 0 : aloneNanos + Math.min(now - lastTickNanos, maxStepNanos);
         lastTickNanos = now;
         long limit = MILLISECONDS.toNanos(rules.heartbeatTimeoutMs().getAsLong()) + STEP_DOWN_MARGIN_NANOS;
         // Members of the kernel module may need the whole time of recovery to find a new server.
@@ -278,8 +311,30 @@ final class Watchdog {
         return since;
     }
 
+    private long silenceTimeoutNanos() {
+        return MILLISECONDS.toNanos(rules.silenceTimeoutMs().getAsLong());
+    }
+
+    /**
+     * Whether a mount would have answered by now if its network had been back within the timeout. One that knows probes
+     * connects again. Any other waits for TCP, whose next attempt may come after twice the length of the outage.
+     */
+    private boolean isOverdue(long rid, WatchedMount mount, WatchedMount.Times times, long marginNanos, long now) {
+        if (answering.isAfterGap(now)) {
+            return false;
+        }
+        boolean reconnects = mount.answer() == null ? rules.findsServerSoon().test(rid) : mount.knowsProbes();
+        if (reconnects) {
+            return times.silentNanos() >= silenceTimeoutNanos() + marginNanos;
+        }
+        // If the leader's own link flaps, the outage has lasted until the last gap.
+        return times.silentNanos() >= 2 * silenceTimeoutNanos() + marginNanos
+                && answering.steadyNanos(now) >= mount.owedNanos(now) / 2 + marginNanos;
+    }
+
     /** Why the mount is to be fenced, a phrase; null if it is not. */
-    private @Nullable String verdict(long rid, WatchedMount.Times times, @Nullable Owed demand, long now) {
+    private @Nullable String verdict(
+            long rid, WatchedMount.Times times, @Nullable Owed demand, boolean overdue, long now) {
         if (!hasMajority()) {
             return null;
         }
@@ -298,10 +353,9 @@ final class Watchdog {
         boolean canKnow = !RECOVERY.equals(demand.token)
                 || (rules.findsServerSoon().test(rid)
                         && !rules.afterDeviceOutage().getAsBoolean());
-        long silenceTimeout = MILLISECONDS.toNanos(rules.silenceTimeoutMs().getAsLong());
         // A mount that was away while it held nobody up may be connecting again at this moment.
-        boolean wasAwaited = now - demand.sinceNanos >= Math.min(MIN_HOLD_UP_NANOS, silenceTimeout / 4);
-        if (canKnow && wasAwaited && !answering.isAfterGap(now) && times.silentNanos() >= silenceTimeout) {
+        boolean wasAwaited = now - demand.sinceNanos >= Math.min(MIN_HOLD_UP_NANOS, silenceTimeoutNanos() / 4);
+        if (canKnow && wasAwaited && overdue) {
             return "it has not answered for %d s, and others wait for %s (fence_silence_timeout_ms)"
                     .formatted(NANOSECONDS.toSeconds(times.silentNanos()), demand.what);
         }
@@ -333,13 +387,15 @@ final class Watchdog {
     }
 
     private void probe(
-            long rid, WatchedMount mount, OpenInoMapArgs question, boolean holdsUp, boolean padded, long now) {
-        boolean witness = !question.equals(HealthProbe.SINGLE);
+            long rid, WatchedMount mount, OpenInoMapArgs question, boolean eachRound, boolean padded, long now) {
+        long intervalNanos = rid == ownRid
+                ? OWN_PROBE_INTERVAL_NANOS
+                : Math.min(MAX_PROBE_INTERVAL_NANOS, silenceTimeoutNanos() / PROBES_PER_TIMEOUT);
         boolean stalled = mount.isStalled();
         if (stalled) {
             rules.devices().probe();
         }
-        if (!mount.beginProbe(now, witness || holdsUp || stalled ? 0 : RARE_PROBES_NANOS)) {
+        if (!mount.beginProbe(now, eachRound || stalled ? 0 : intervalNanos)) {
             return;
         }
         Association association = network.find(rid);

@@ -36,7 +36,7 @@ final class WatchedMount {
      * @param silentNanos without an answer. A greeting is none: a path may carry nothing larger
      * @param stalledNanos with devices that hang or fail
      * @param heldUpNanos for which the same demand has not been met
-     * @param idleNanos of that, without a transfer or a request to the leader
+     * @param idleNanos of that, without a transfer or a request to the leader; 0 if the mount does not report those
      */
     record Times(long silentNanos, long stalledNanos, long heldUpNanos, long idleNanos) {}
 
@@ -158,7 +158,7 @@ final class WatchedMount {
         stalledNanos = health == null ? 0 : Math.min(stalledNanos + devicesStep, health.stalledNanos());
         if (oldestDemand != null && oldestDemand.equals(demand)) {
             heldUpNanos += devicesStep;
-            idleNanos += devicesStep;
+            idleNanos += health == null ? 0 : devicesStep;
         } else {
             heldUpNanos = 0;
             idleNanos = 0;

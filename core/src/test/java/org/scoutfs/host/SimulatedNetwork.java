@@ -73,6 +73,11 @@ public final class SimulatedNetwork {
         backoff = true;
     }
 
+    /** Gives one end of a connection the option TCP_USER_TIMEOUT, which the kernel module uses. */
+    public static void allowUserTimeout(StreamConnection connection) {
+        ((SimulatedStream) connection).hasUserTimeout = true;
+    }
+
     /** Each datagram and each write takes a time in this range, drawn anew. */
     public void delays(long minNanos, long maxNanos) {
         lock.lock();

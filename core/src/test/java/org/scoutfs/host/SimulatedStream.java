@@ -59,6 +59,12 @@ final class SimulatedStream implements StreamConnection {
     private @Nullable String broken;
     private long keepAliveNanos;
 
+    /** Java's sockets have no TCP_USER_TIMEOUT; those of the kernel have. */
+    boolean hasUserTimeout;
+
+    private long userTimeoutNanos;
+    private int backoffs;
+
     /** Since when the path to or from the peer is blocked; -1: it is open. */
     private long blockedSinceNanos = -1;
 
@@ -199,7 +205,8 @@ final class SimulatedStream implements StreamConnection {
 
     @Override
     public boolean userTimeout(long millis) {
-        return false;
+        userTimeoutNanos = hasUserTimeout ? TimeUnit.MILLISECONDS.toNanos(millis) : 0;
+        return hasUserTimeout;
     }
 
     /** As TCP: who closes without having read everything resets the connection. */
@@ -285,6 +292,14 @@ final class SimulatedStream implements StreamConnection {
         if (network.backoff && !backingOff) {
             backingOff = true;
             retransmitLater(0);
+            int backoff = ++backoffs;
+            if (peer().userTimeoutNanos > 0) {
+                network.deliverAt(network.clock.nanoTime() + peer().userTimeoutNanos, () -> {
+                    if (backingOff && backoffs == backoff) {
+                        peer().breakOff("Connection timed out");
+                    }
+                });
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.scoutfs.check.CheckReport;
 import org.scoutfs.check.VolumeCheck;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Triggers;
+import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.SharedDisk;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
@@ -43,6 +45,7 @@ import org.scoutfs.host.Simulation;
 import org.scoutfs.host.TestHost;
 import org.scoutfs.ledger.HeapMemory;
 import org.scoutfs.ledger.Ledger;
+import org.scoutfs.quorum.ModuleElection;
 import org.scoutfs.quorum.QuorumStatus;
 import org.scoutfs.server.FenceRequest;
 import org.scoutfs.server.FenceRequests;
@@ -159,6 +162,11 @@ public final class Cluster implements AutoCloseable {
         /** Whether its mounts behave as those of the kernel module: they do not show that they live. */
         boolean hidesLife;
 
+        /** Whether its mounts follow the specification of the kernel module. It is changed between two mounts. */
+        public boolean runsModule;
+
+        private @Nullable ModuleMember module;
+
         private SharedDisk.@Nullable Opened metaDevice;
         private SharedDisk.@Nullable Opened dataDevice;
         private @Nullable Mount mount;
@@ -199,8 +207,12 @@ public final class Cluster implements AutoCloseable {
             SharedDisk.Opened openedData = data.open();
             metaDevice = openedMeta;
             dataDevice = openedData;
-            if (hidesLife) {
+            if (hidesLife || runsModule) {
                 openedMeta.hideLife();
+            }
+            if (runsModule) {
+                openAsModule(openedMeta, openedData);
+                return;
             }
             mount = Mount.open(
                     host.by(clock),
@@ -208,6 +220,42 @@ public final class Cluster implements AutoCloseable {
                     openedData,
                     MountOptions.parse(options),
                     new Surroundings(new Agent(this), address -> oneMachine, made -> begun = made, notes));
+        }
+
+        private void openAsModule(BlockDevice openedMeta, BlockDevice openedData) throws FsException {
+            Host kernel = new ModuleHost(host.by(clock), isMember());
+            // The election ends after the farewell, and needs the device for that.
+            BlockDevice meta = ModuleHost.replace(BlockDevice.class, openedMeta, "close", _ -> {
+                if (module != null) {
+                    module.close();
+                    module = null;
+                }
+                openedMeta.close();
+                return null;
+            });
+            Consumer<Mount> made = client -> {
+                begun = client;
+                client.client().setHealth(null);
+                try {
+                    if (isMember()) {
+                        module = new ModuleMember(
+                                kernel,
+                                openedMeta,
+                                openedData,
+                                MountOptions.parse(options),
+                                client.rid(),
+                                new Agent(this));
+                    }
+                } catch (FsException e) {
+                    throw new AssertionError(e);
+                }
+            };
+            mount = Mount.open(
+                    kernel,
+                    meta,
+                    openedData,
+                    MountOptions.parse(OPTIONS + ",device_timeout_ms=600000"),
+                    new Surroundings(FenceRequests.View.NONE, _ -> false, made, null));
         }
 
         /** The mount, also while it waits to join. */
@@ -240,9 +288,26 @@ public final class Cluster implements AutoCloseable {
         }
 
         public boolean leads() {
+            return leadingTerm() != 0;
+        }
+
+        /** Returns the term in which its mount was elected, or 0 if it does not lead. */
+        public long leadingTerm() {
+            if (module != null) {
+                return module.election.leadingTerm();
+            }
             Mount present = mount;
             QuorumStatus status = present == null ? null : present.quorumStatus();
-            return status != null && status.isLeader();
+            return status != null && status.isLeader() ? status.serverStartTerm() : 0;
+        }
+
+        /** Returns null unless it is a member with the kernel module. */
+        public @Nullable ModuleElection moduleElection() {
+            return module == null ? null : module.election;
+        }
+
+        public boolean isFencing() {
+            return !(module == null ? get().fences() : module.fences).list().isEmpty();
         }
 
         /** Unmounts; runs in the simulation. */

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.counter.Trouble;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -384,5 +385,41 @@ class FileLocksTest {
         assertThat(waiter.state()).isEqualTo("ENOLINK");
         assertThatThrownBy(() -> locks(a).tryLock(INO, exclusive(1, 5, 5), ROOT))
                 .hasMessageContaining("has ended");
+    }
+
+    @Test
+    void locksThatConflictSinceTheModuleLedAreReportedUntilOneEnds() throws Exception {
+        cluster.lasting = true;
+        Cluster.Node module = cluster.member(0);
+        module.runsModule = true;
+        a = cluster.member(1);
+        b = cluster.member(2);
+        cluster.mountAll(List.of(module, a));
+        cluster.mountAll(List.of(b));
+        assertThat(module.leads()).isTrue();
+        for (Cluster.Node node : List.of(a, b)) {
+            assertThat(tryLock(node, flock(1, true))).isTrue();
+            assertThat(cluster.call(() -> locks(node).tryLock(INO + 1, flock(1, false), ROOT)))
+                    .isTrue();
+        }
+
+        cluster.run(module::unmount);
+        pass(3_000);
+        assertThat(List.of(conflict(a), conflict(b))).containsOnly("inode " + INO);
+
+        b.killDaemon();
+        b.sweepUp();
+        cluster.run(b::succeed);
+        pass(12_000);
+        assertThat(List.of(conflict(a), conflict(b))).containsOnly("inode " + INO);
+
+        unlock(a, flock(1, true));
+        pass(6_000);
+        assertThat(List.of(conflict(a), conflict(b))).containsOnly("");
+        assertThat(tryLock(a, flock(1, true))).isFalse();
+    }
+
+    private static String conflict(Cluster.Node node) {
+        return node.get().counters().troubles().now().getOrDefault(Trouble.FILE_LOCK_CONFLICT, "");
     }
 }

@@ -27,6 +27,7 @@ final class Breakage {
     private final List<Node> failing = new ArrayList<>();
     private final List<String> details = new ArrayList<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+    private boolean onlyDataDevice;
 
     private record Due(long nanos, Runnable action) {}
 
@@ -63,6 +64,7 @@ final class Breakage {
             case SLOW_DEVICES -> slowDown(victim);
             case CLOCK_JUMP -> victim.clock.drift(1, TimeUnit.HOURS.toNanos(random.nextBoolean() ? 1 : -24));
             case PACKET_LOSS -> net.datagramFaults(LOST, 0);
+            case RESTART, REMOUNT -> {}
             case NETWORK_OUTAGE -> nodes.forEach(this::cutOff);
             case STORAGE_HANGS -> breakStorage(true);
             case STORAGE_FAILS -> breakStorage(false);
@@ -86,6 +88,10 @@ final class Breakage {
     /** Whether the devices of this host return errors in this episode. */
     boolean failsDevicesOf(Node node) {
         return failing.contains(node);
+    }
+
+    boolean breaksOnlyDataDevice() {
+        return onlyDataDevice;
     }
 
     boolean isOver() {
@@ -159,6 +165,7 @@ final class Breakage {
 
     private void breakDevices(List<Node> hosts, boolean hang, long maxLagMillis) {
         int which = Math.min(random.nextInt(4), 2);
+        onlyDataDevice = which == 1;
         Set<Operation> operations =
                 random.nextInt(4) == 0 ? Set.of(Operation.WRITE, Operation.FLUSH) : Set.of(Operation.values());
         details.add((operations.contains(Operation.READ) ? "transfers" : "writes") + " of "

@@ -18,6 +18,10 @@ record Episode(int number, Failure failure, Target target, long millis, long see
         CLIENT,
         /** A host without programs that does not lead. */
         IDLE_HOST,
+        /** A member with the kernel module, whether or not it leads. */
+        MODULE_MEMBER,
+        /** The host that led before others changed to the kernel module. */
+        FIRST_LEADER,
         ALL
     }
 

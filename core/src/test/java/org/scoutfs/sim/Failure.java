@@ -35,7 +35,11 @@ enum Failure {
     STORAGE_HANGS(Effect.OUTAGE),
     STORAGE_FAILS(Effect.OUTAGE),
     /** As with iSCSI over the same switch. The devices hang or fail. */
-    NETWORK_AND_STORAGE_OUTAGE(Effect.OUTAGE);
+    NETWORK_AND_STORAGE_OUTAGE(Effect.OUTAGE),
+    /** A new daemon takes the mount over. A host with the kernel module remounts instead. */
+    RESTART(Effect.MAINTENANCE),
+    /** The host unmounts in order, and mounts again. */
+    REMOUNT(Effect.MAINTENANCE);
 
     enum Effect {
         /** The host has to be fenced. */
@@ -45,13 +49,19 @@ enum Failure {
         /** No host may be fenced, and the leader stays. */
         HARMLESS,
         /** Of all hosts. None may be fenced. */
-        OUTAGE
+        OUTAGE,
+        /** No host may be fenced, and the leader stays unless it is the target. */
+        MAINTENANCE
     }
 
     final Effect effect;
 
     Failure(Effect effect) {
         this.effect = effect;
+    }
+
+    boolean hitsDevicesOfOneHost() {
+        return this == DEVICES_HANG || this == DEVICES_FAIL;
     }
 
     boolean hitsAll() {

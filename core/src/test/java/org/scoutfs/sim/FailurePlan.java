@@ -17,12 +17,39 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
     /** Longer than each timeout that applies to a host which holds others up. */
     private static final long FOR_EVER_MILLIS = 70_000;
 
+    /** The heartbeat timeout runs from the last heartbeat before a failure to the first one after it. */
+    private static final long HEARTBEAT_GAPS_MILLIS = 210;
+
     /**
      * @param client whether there is a host without a slot
      * @param idleHosts so many hosts run no programs
      * @param removals whether programs remove files, for which the leader asks all hosts
+     * @param modules so many members change to the kernel module before the first episode
+     * @param moduleClient whether the host without a slot does so too
      */
-    record Setup(int members, boolean client, boolean shortTimeouts, int idleHosts, boolean removals) {
+    record Setup(
+            int members,
+            boolean client,
+            boolean shortTimeouts,
+            int idleHosts,
+            boolean removals,
+            int modules,
+            boolean moduleClient) {
+        boolean hasModuleMajority() {
+            return modules > members / 2;
+        }
+
+        /** Returns how long a failure of one host may last without a fence. */
+        long toleratedMillis(Failure failure, boolean ofLeader) {
+            if (failure.hitsDevicesOfOneHost()) {
+                return shortTimeouts ? 5_000 : 35_000;
+            }
+            if (ofLeader) {
+                return (shortTimeouts ? 2_000 : 10_000) - HEARTBEAT_GAPS_MILLIS;
+            }
+            return shortTimeouts ? 2_000 : 20_000;
+        }
+
         int hosts() {
             return members + (client ? 1 : 0);
         }
@@ -44,7 +71,7 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
         int members = random.nextInt(4) == 0 && maxHosts >= 5 ? 5 : 3;
         boolean client = random.nextInt(3) == 0 && maxHosts > members;
         int idleHosts = random.nextInt(5) < 2 ? random.nextInt(1, 3) : 0;
-        Setup setup = new Setup(members, client, random.nextInt(3) == 0, idleHosts, random.nextInt(3) == 0);
+        Setup setup = new Setup(members, client, random.nextInt(3) == 0, idleHosts, random.nextInt(3) == 0, 0, false);
         List<Episode> episodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Failure failure = failure(setup, random);
@@ -59,8 +86,9 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
         return new FailurePlan(seed, setup, List.copyOf(episodes));
     }
 
-    private static Failure failure(Setup setup, SplittableRandom random) {
+    static Failure failure(Setup setup, SplittableRandom random) {
         List<Failure> choices = new ArrayList<>(List.of(Failure.values()));
+        choices.removeIf(failure -> failure.effect == Effect.MAINTENANCE);
         // These have the most variants.
         choices.addAll(List.of(Failure.DEVICES_HANG, Failure.DEVICES_HANG, Failure.DEVICES_FAIL, Failure.POWER_LOSS));
         choices.addAll(List.of(Failure.NETWORK_AND_STORAGE_OUTAGE, Failure.NETWORK_AND_STORAGE_OUTAGE));
@@ -76,7 +104,7 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
         return choices.get(random.nextInt(choices.size()));
     }
 
-    private static Target target(Failure failure, Setup setup, SplittableRandom random) {
+    static Target target(Failure failure, Setup setup, SplittableRandom random) {
         Target follower = setup.client && random.nextBoolean() ? Target.CLIENT : Target.MEMBER;
         return switch (failure) {
             case DEAF -> Target.MEMBER;
@@ -86,13 +114,14 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
         };
     }
 
-    private static long millis(Failure failure, Setup setup, SplittableRandom random) {
-        if (failure == Failure.PAUSE) {
+    static long millis(Failure failure, Setup setup, SplittableRandom random) {
+        if (failure == Failure.PAUSE || failure == Failure.RESTART) {
             return random.nextLong(100, setup.shortTimeouts ? 800 : 5_001);
         }
         return switch (failure.effect) {
             case DEATH -> FOR_EVER_MILLIS;
             case HALF_BROKEN -> random.nextBoolean() ? FOR_EVER_MILLIS : random.nextLong(1_000, 50_000);
+            case MAINTENANCE -> random.nextLong(100, 20_000);
             case HARMLESS -> random.nextLong(5_000, FOR_EVER_MILLIS);
             case OUTAGE -> outageMillis(setup, random);
         };

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.mount.Cluster;
 import org.scoutfs.mount.Cluster.Node;
+import org.scoutfs.quorum.ModuleElection;
 import org.scoutfs.sim.Episode.Target;
 import org.scoutfs.sim.Failure.Effect;
 
@@ -44,6 +45,7 @@ final class FailureRun {
     private final NumberedFiles files = new NumberedFiles();
     private final SortedMap<String, Long> stalls = new TreeMap<>();
     private @Nullable Rules rules;
+    private @Nullable Node firstLeader;
     private boolean withLocks;
     private @Nullable LockPrograms locks;
 
@@ -56,6 +58,7 @@ final class FailureRun {
         this.random = new SplittableRandom(~plan.seed());
         this.cluster = new Cluster(plan.seed(), setup.members(), FORMAT_VERSION, Crowd.metaBytes(setup.hosts()));
         cluster.simulation.repeatExactly();
+        cluster.lasting = plan.episodes().stream().anyMatch(episode -> episode.failure() == Failure.RESTART);
         cluster.simulation.net().retransmitWithBackoff();
         for (int i = 0; i < setup.hosts(); i++) {
             nodes.add(i < setup.members() ? cluster.member(i, setup.options()) : cluster.client(setup.options()));
@@ -111,6 +114,9 @@ final class FailureRun {
         report(setup + ", idle: "
                 + nodes.stream().filter(idle::contains).map(node -> node.name).toList());
         cluster.mountAll(nodes);
+        if (setup.modules() > 0 || setup.moduleClient()) {
+            changeToModule();
+        }
         Node first = any(node -> !idle.contains(node));
         cluster.run(() -> {
             for (Node node : nodes) {
@@ -146,6 +152,23 @@ final class FailureRun {
         Run.checkVolume(cluster, "after all mounts have ended");
     }
 
+    /** Hosts that do not lead change to the kernel module one after the other, as in a migration. */
+    private void changeToModule() throws Exception {
+        firstLeader = any(Node::leads);
+        for (int i = 0; i < setup.modules() + (setup.moduleClient() ? 1 : 0); i++) {
+            boolean member = i < setup.modules();
+            Node next = any(node -> node.isMember() == member && node != firstLeader && !node.runsModule);
+            report(next.name + " changes to the kernel module");
+            cluster.run(next::unmount);
+            next.runsModule = true;
+            cluster.mountAll(List.of(next));
+            awaitHealth();
+        }
+        if (!power.scripts().isEmpty()) {
+            throw new Finding("a healthy host is fenced while hosts change to the kernel module");
+        }
+    }
+
     private void run(Episode episode) throws Exception {
         writers.forEach(Writer::hurry);
         let(random.nextLong(2 * STEP_NANOS));
@@ -154,6 +177,14 @@ final class FailureRun {
             return;
         }
         Node victim = victim(episode.target(), leader);
+        if (leader.runsModule && !Rules.applyUnderModule(episode.failure(), victim)) {
+            if (!setup.hasModuleMajority()) {
+                // The administrator gives the lead back to this program.
+                run(new Episode(episode.number(), Failure.REMOUNT, Target.LEADER, 3_000, 0));
+                run(episode);
+            }
+            return;
+        }
         if (random.nextInt(4) > 0) {
             // In the midst of a commit, if one comes: the host has locks then.
             long writes = victim.devices().getFirst().writes() + random.nextInt(1, 8);
@@ -164,13 +195,16 @@ final class FailureRun {
             locks.stir();
         }
         Breakage breakage = new Breakage(cluster, nodes, episode, setup.shortTimeouts());
-        Rules present = new Rules(episode, setup.shortTimeouts(), breakage, power, victim, leader);
+        Rules present = new Rules(episode, setup, breakage, power, victim, leader);
         check();
         rules = present;
         breakage.begin(victim, leader);
         report("episode " + episode + (episode.failure().hitsAll() ? "" : ", on " + victim.name) + " "
                 + breakage.details() + "; " + leader.name + " leads");
         writers.forEach(Writer::hurry);
+        if (episode.failure().effect == Effect.MAINTENANCE) {
+            maintain(victim, episode.failure() == Failure.RESTART && !victim.runsModule, episode.millis());
+        }
         while (!breakage.isOver() && !isFenced(present)) {
             if (power.isBusy()) {
                 // If the cluster went on too early, it is to reuse blocks.
@@ -189,14 +223,63 @@ final class FailureRun {
         report("the failure is over");
         awaitHealth();
         stalls.merge(
-                episode.kind() + (setup.shortTimeouts() ? ", short timeouts" : ""),
+                episode.kind() + moduleRole(victim, leader) + (setup.shortTimeouts() ? ", short timeouts" : ""),
                 present.longestStallNanos(),
                 Math::max);
         bootFencedHosts();
+        checkModulesSettle();
         if (locks != null) {
             Thread calmPhase = locks.beginCalmPhase();
             await(() -> !calmPhase.isAlive(), () -> "the " + LockPrograms.CALM + " do not end");
         }
+    }
+
+    private String moduleRole(Node victim, Node leader) {
+        if (leader.runsModule) {
+            return ", the module leads";
+        }
+        return victim.runsModule ? ", it has the module" : firstLeader != null ? ", beside the module" : "";
+    }
+
+    /** Takes the mount of a host out of service for some time. */
+    private void maintain(Node node, boolean restart, long millis) throws Exception {
+        Writer writer = writerOf(node);
+        writer.stop();
+        await(writer::hasEnded, () -> "a call does not end:\n" + writer.stack());
+        writers.remove(writer);
+        if (restart) {
+            cluster.run(() -> node.vfs().syncfs());
+            node.killDaemon();
+            node.sweepUp();
+        } else {
+            cluster.run(node::unmount);
+        }
+        let(TimeUnit.MILLISECONDS.toNanos(millis));
+        cluster.run(restart ? node::succeed : node::mount);
+        startWriter(node);
+    }
+
+    /** No member with the module stays a candidate. One that a device error has put out of the quorum is remounted. */
+    private void checkModulesSettle() throws Exception {
+        for (Node node : nodes) {
+            ModuleElection election = node.moduleElection();
+            if (election != null && election.hasFailed()) {
+                maintain(node, false, 0);
+            } else if (election != null) {
+                int before = election.candidacies();
+                let(QUIET_NANOS);
+                if (election.candidacies() > before + 1) {
+                    throw new Finding(node.name + " stays a candidate");
+                }
+            }
+        }
+    }
+
+    private Writer writerOf(Node node) {
+        return writers.stream()
+                .filter(writer -> writer.node == node)
+                .findFirst()
+                .orElseThrow();
     }
 
     private boolean isFenced(Rules present) {
@@ -207,6 +290,8 @@ final class FailureRun {
         return switch (target) {
             case LEADER, ALL -> leader;
             case MEMBER -> any(node -> node.isMember() && node != leader);
+            case MODULE_MEMBER -> any(node -> node.isMember() && node.runsModule);
+            case FIRST_LEADER -> firstLeader;
             case CLIENT -> any(node -> !node.isMember());
             case IDLE_HOST -> any(node -> idle.contains(node) && node != leader);
         };
@@ -246,15 +331,12 @@ final class FailureRun {
     private List<Long> leadingTerms() {
         return nodes.stream()
                 .filter(node -> !node.isCut() && node.leads())
-                .map(node -> node.get().quorumStatus().term())
+                .map(Node::leadingTerm)
                 .toList();
     }
 
     private boolean isFencing() {
-        return power.isBusy()
-                || nodes.stream()
-                        .anyMatch(node ->
-                                !node.isCut() && !node.get().fences().list().isEmpty());
+        return power.isBusy() || nodes.stream().anyMatch(node -> !node.isCut() && node.isFencing());
     }
 
     /** The rules of the episode still hold: a host that comes back does not depose a healthy leader. */
@@ -263,10 +345,7 @@ final class FailureRun {
             if (node.isCut()) {
                 report(node.name + " boots");
                 List<Long> terms = leadingTerms();
-                Writer dead = writers.stream()
-                        .filter(writer -> writer.node == node)
-                        .findFirst()
-                        .orElseThrow();
+                Writer dead = writerOf(node);
                 cluster.run(node::abandon);
                 await(dead::hasEnded, () -> "a call does not end on a mount that was forced down:\n" + dead.stack());
                 writers.remove(dead);

@@ -139,6 +139,39 @@ class MistakesTest {
                 causes(1, "the leader keeps", leftOut("LEAVE is lost", table + "trimIdle", "send")));
     }
 
+    /** Each with the seed that found it last, and the finding that it has to cause. */
+    static Stream<Arguments> mistakesInMixedClusters() {
+        String early = "back within the timeout";
+        return Stream.of(
+                causes(
+                        1,
+                        "stays a candidate",
+                        leftOut("the leader keeps its term", "quorum/Election.pass", "overtake")),
+                causes(
+                        60,
+                        FENCED,
+                        leftOut("the module gets votes at once", "quorum/Election.counts", "isPlainRequest")),
+                causes(12, early, leftOut("a silent connection is kept", "net/LeaderWatch.poll", "isReachable")),
+                causes(
+                        1,
+                        early,
+                        new Mistake("TCP's pause is ignored", "server/Watchdog.isOverdue", "knowsProbes", Edit.TRUE)),
+                causes(
+                        45,
+                        FENCED,
+                        leftOut("the lead is not handed over", "quorum/LeaderFitness.judge", "hasPlainMajority")),
+                causes(
+                        52,
+                        STALL,
+                        leftOut("a mount with a hung device stays", "mount/Withdrawal.run", "leaderCommits")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakesInMixedClusters")
+    void isFoundInMixedClusters(List<Mistake> mistakes, String wanted, int first) throws Exception {
+        isFoundBy("mix", mistakes, wanted, first);
+    }
+
     private static Arguments causes(int seed, String finding, Mistake... mistakes) {
         return Arguments.of(List.of(mistakes), finding, seed);
     }

@@ -16,7 +16,7 @@ public final class Simulator {
 
     private static final String HELP = """
         Usage: scoutfs sim [--seed N] [--seeds COUNT] [--mounts M] [--ops K] [--keep STEPS] [--verbose]
-                           [--restarts | --failures | --kernel VERSION] [--secure] [--locks]
+                           [--restarts | --failures | --mixed | --kernel VERSION] [--secure] [--locks]
         Tortures a simulated cluster, with the real engine on simulated disks, network and clock, and compares it with a model.
         The same seed does the same again. Needs a source tree; nothing outside of this process is touched.
 
@@ -29,8 +29,10 @@ public final class Simulator {
           --restarts     daemons hand their mounts over or are killed, and others follow them
           --failures     one host after the other is half broken, or all lose network or storage; the healthy ones must go
                          on in time. --mounts is the largest number of hosts then, 3 to 6, and --ops counts failures, default 3
-          --secure       on a secure volume; not with --kernel
-          --locks        programs on all hosts also take file locks; not with --kernel
+          --mixed        as --failures, with hosts that behave as the kernel module, failures that end just before their
+                         timeout, restarts and remounts
+          --secure       on a secure volume; not with --kernel or --mixed
+          --locks        programs on all hosts also take file locks; not with --kernel or --mixed
           --kernel VERSION
                          5.4, 6.1, 6.18 or mixed: programs call a model of that Linux, above the real FUSE module, and no
                          host fails. Defaults are 3 hosts then, and 120 steps of programs
@@ -67,6 +69,12 @@ public final class Simulator {
         } else if (others.remove("--failures")) {
             simulator = new Simulator(
                     "./scoutfs sim --failures", FailurePlan.MAX_HOSTS, FailurePlan.EPISODES, FailurePlan::of);
+        } else if (others.remove("--mixed")) {
+            if (others.contains("--secure") || others.contains("--locks")) {
+                System.exit(refuse("the kernel module has neither secure volumes nor file locks across hosts"));
+            }
+            simulator =
+                    new Simulator("./scoutfs sim --mixed", FailurePlan.MAX_HOSTS, FailurePlan.EPISODES, MixedPlans::of);
         } else {
             simulator = new Simulator("./scoutfs sim", 4, 400, Plan::of);
         }

@@ -27,6 +27,10 @@ final class Trial {
                 .finding();
     }
 
+    static @Nullable String mix(long seed) throws Exception {
+        return MixedPlans.of(seed).carryOut(Scenario.SILENT).finding();
+    }
+
     /** One round with programs that lock. Of three seeds one has restarts, and one the failure of a host. */
     static @Nullable String lock(long seed) throws Exception {
         return LockSimulationTest.scenario(seed).carryOut(Scenario.SILENT).finding();

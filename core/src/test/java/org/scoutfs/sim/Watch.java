@@ -8,7 +8,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.mount.Cluster;
-import org.scoutfs.quorum.QuorumStatus;
 
 /** What has to hold at every moment, whatever happens. Looks while nothing runs. */
 final class Watch {
@@ -24,11 +23,11 @@ final class Watch {
             if (!node.isMounted() || node.isCut() || node.isPaused()) {
                 continue;
             }
-            QuorumStatus status = node.get().quorumStatus();
-            if (status != null && status.isLeader()) {
-                String before = leaders.putIfAbsent(status.term(), node.name);
+            long term = node.leadingTerm();
+            if (term != 0) {
+                String before = leaders.putIfAbsent(term, node.name);
                 if (before != null && !before.equals(node.name)) {
-                    throw new Finding(before + " and " + node.name + " both lead in term " + status.term());
+                    throw new Finding(before + " and " + node.name + " both lead in term " + term);
                 }
             }
             for (String line : node.get().debug().clientLocks()) {

@@ -11,6 +11,7 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.fuse.FuseMount.Wait;
 import org.scoutfs.fuse.caller.CallingProcess;
 import org.scoutfs.host.WaitCause;
+import org.scoutfs.quorum.DeafMembers;
 import org.scoutfs.quorum.DeviceStalls;
 import org.scoutfs.server.HoldUp;
 import org.scoutfs.server.LeaderReport;
@@ -109,6 +110,18 @@ record StallFinder(
                         mount.address(),
                         "%s (mount %016x) has not answered the leader for %s"
                                 .formatted(mount.address().dotted(), mount.rid(), seconds(mount.nanos()))));
+    }
+
+    /** Returns a member that has not followed the leader for some time, if there is one. */
+    static Optional<Stall> deafMember(List<DeafMembers.Member> members) {
+        return members.stream()
+                .filter(member -> member.nanos() >= LIMIT_NANOS)
+                .findFirst()
+                .map(member -> contact(
+                        member.nanos(),
+                        member.address(),
+                        "the member at %s has asked for votes for %s, so it does not follow the heartbeats of the leader"
+                                .formatted(member.address().dotted(), seconds(member.nanos()))));
     }
 
     private static Stall contact(long nanos, InetAddr host, String text) {

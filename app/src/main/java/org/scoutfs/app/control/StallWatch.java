@@ -3,6 +3,7 @@ package org.scoutfs.app.control;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -69,8 +70,9 @@ final class StallWatch implements AutoCloseable {
         Answer answer = last != null && last.leader.equals(leader) ? last.answer : null;
         StallFinder finder =
                 new StallFinder(waits.get(), mount.deviceStalls(), mount.holdUps(), aloneNanos, leader, answer);
-        return Stream.concat(finder.stalls().stream(), finder.lostContact(mount.silentMounts(), deafNanos).stream())
-                .toList();
+        Optional<Stall> contact = finder.lostContact(mount.silentMounts(), deafNanos)
+                .or(() -> StallFinder.deafMember(mount.deafMembers()));
+        return Stream.concat(finder.stalls().stream(), contact.stream()).toList();
     }
 
     private void watch() {

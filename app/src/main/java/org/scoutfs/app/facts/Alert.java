@@ -17,7 +17,7 @@ public enum Alert {
     MOUNT_DOWN(
             Severity.CRITICAL,
             "the daemon does not answer",
-            "if it has died, unmount and mount again; if it hangs, look for a device that does not answer",
+            "if it has died, unmount and mount again; if it lives, check the load of the host and its devices",
             "Programs in the mount wait or get errors. 'scoutfs mounts' names the directory. The alert ends when the"
                     + " mount was taken away."),
     DAEMON_GIVEN_UP(
@@ -94,6 +94,11 @@ public enum Alert {
             "compare the file with a copy or write it anew ('scoutfs ino-path INODE -p DIR' shows its name); keep the"
                     + " log. This is shown until the volume is mounted again",
             "Most often these are stores through a mapping while a device failed. 'scoutfs status' names the inode."),
+    FILE_LOCKS_CONFLICT(
+            Severity.CRITICAL,
+            "programs on two hosts hold conflicting file locks",
+            "'scoutfs locks' names the files and the programs: stop one program, and check the file",
+            "Both got their lock while the kernel module or an earlier release led the cluster."),
     METADATA_FULL(
             Severity.CRITICAL,
             "whatever needs more metadata fails with ENOSPC",
@@ -183,7 +188,8 @@ public enum Alert {
     FILE_LOCKS_LOCAL(
             Severity.WARNING,
             "file locks do not hold across hosts",
-            "mount with file_locks=cluster everywhere; 'scoutfs locks' names the mounts. Or give all file_locks=local",
+            "give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module"
+                    + " refuses both, and keeps its locks local. 'scoutfs locks' names the mounts",
             ""),
     DAEMON_RESTARTED(
             Severity.WARNING,

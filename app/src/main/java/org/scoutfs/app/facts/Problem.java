@@ -163,6 +163,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
             case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, reason);
+            case FILE_LOCK_CONFLICT -> Alert.FILE_LOCKS_CONFLICT.problem(where, reason);
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
     }

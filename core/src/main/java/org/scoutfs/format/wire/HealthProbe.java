@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * zeros.
  */
 public final class HealthProbe {
-    /** More probes follow, twice a second or more often. */
+    /** More probes follow, once a second or more often. */
     public static final OpenInoMapArgs REGULAR = new OpenInoMapArgs((1L << 54) - 1, 0);
 
     public static final OpenInoMapArgs SINGLE = new OpenInoMapArgs((1L << 54) - 2, 0);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Breaks networks, devices and power of three hosts, and prints how long the healthy hosts stall. Needs root, FUSE, loop devices, ip, nft and python3.
+# Breaks networks, devices and power of four hosts, and prints how long the healthy hosts stall. Needs root, FUSE, loop devices, ip, nft and python3.
 #
 #   bench/failures.sh [--timeouts default|short|test] [CASE...]     --help lists the cases
 #

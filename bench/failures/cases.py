@@ -5,6 +5,8 @@ from typing import Callable, NamedTuple
 
 from cluster import DEFAULT, SHORT, Timeouts
 from commands import Failure
+from host import Host
+from trial import Trial
 
 # The longest stall that is promised, in seconds.
 LEADER_DEATH = {DEFAULT: 12, SHORT: 4}
@@ -222,6 +224,66 @@ def member_link_flaps(trial):
         trial.hold(4)
         trial.switch.repair()
         trial.hold(3)
+
+
+# --- a host without a slot ---
+
+@case(MEMBER_DEATH)
+def client_loses_power(trial: Trial) -> None:
+    until_fenced(trial, trial.client, trial.power_off)
+
+
+@case(HALF_BROKEN)
+def client_is_cut_off(trial: Trial) -> None:
+    until_fenced(trial, trial.client, trial.switch.isolate)
+    require_same_leader(trial)
+
+
+@case(HALF_BROKEN)
+def client_devices_hang(trial: Trial) -> None:
+    until_fenced(trial, trial.client, hang)
+
+
+# --- faults that end just before their timeout ---
+
+def hang(host: Host) -> None:
+    host.set_devices("hang")
+
+
+def back_in_time(trial: Trial, host: Host, fault: Callable[[Host], None], timeout: int) -> None:
+    """A host holds a lock which another host wants. Nobody may be fenced, and the leader stays."""
+    trial.blame(host, fence=False)
+    fault(host)
+    trial.want_lock_of(host)
+    trial.hold(trial.began + timeout - trial.timeouts.margin - time.monotonic())
+    trial.repair()
+    trial.await_progress(trial.hosts)
+    require_same_leader(trial)
+
+
+@case(LEADER_DEATH)
+def leader_is_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.leader, trial.switch.isolate, trial.timeouts.heartbeat)
+
+
+@case(MEMBER_DEATH)
+def member_is_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.member, trial.switch.isolate, trial.timeouts.silence)
+
+
+@case(MEMBER_DEATH)
+def client_is_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.client, trial.switch.isolate, trial.timeouts.silence)
+
+
+@case(HALF_BROKEN)
+def leader_devices_are_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.leader, hang, trial.timeouts.device)
+
+
+@case(HALF_BROKEN)
+def client_devices_are_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.client, hang, trial.timeouts.device)
 
 
 # --- the whole network ---

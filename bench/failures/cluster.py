@@ -1,4 +1,4 @@
-"""Three hosts with a quorum slot each, on one switch, sharing two devices. Needs the namespaces that ../private.sh makes."""
+"""Three hosts with a quorum slot each and one without, on one switch, sharing two devices. Needs the namespaces that ../private.sh makes."""
 import shlex
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import files
 from commands import Failure, run, wait_until
-from host import CONNECTIONS, DEVICES, HERE, Host
+from host import CONNECTIONS, DEVICES, HERE, SLOTS, Host
 from power_switch import PowerSwitch
 from switch import Switch
 
@@ -20,6 +20,7 @@ class Timeouts(NamedTuple):
     heartbeat: int
     silence: int
     device: int
+    margin: float = 0.5  # by which a fault that is to be survived stays below its timeout
 
     def options(self):
         return {"quorum_heartbeat_timeout_ms": self.heartbeat * 1000, "fence_silence_timeout_ms": self.silence * 1000, "device_timeout_ms": self.device * 1000}
@@ -29,7 +30,7 @@ DEFAULT = Timeouts(heartbeat=10, silence=20, device=35)
 # Those of docs/tuning.md.
 SHORT = Timeouts(heartbeat=2, silence=2, device=5)
 # Long enough for a machine that runs other tests.
-TEST = Timeouts(heartbeat=6, silence=10, device=12)
+TEST = Timeouts(heartbeat=6, silence=10, device=12, margin=2.5)
 
 
 class Cluster:
@@ -43,7 +44,8 @@ class Cluster:
         self.timeouts = timeouts
         self.images = [work / f"{device}.img" for device in DEVICES]
         self.switch = Switch()
-        self.hosts = [Host(slot, work, self.switch, scoutfs) for slot in range(3)]
+        self.hosts = [Host(number, work, self.switch, scoutfs) for number in range(SLOTS + 1)]
+        *self.members, self.client = self.hosts
         self.power = PowerSwitch(work / "power", self.hosts)
         self.agent_configuration = work / "fenced.conf"
         self.acknowledged = []
@@ -51,7 +53,7 @@ class Cluster:
     def create(self):
         for image in self.images:
             run("truncate", "--size", IMAGE_BYTES, image)
-        run(self.scoutfs, "mkfs", *(f"-Q{host.slot},{host.address},{PORT}" for host in self.hosts), *self.images)
+        run(self.scoutfs, "mkfs", *(f"-Q{host.number},{host.address},{PORT}" for host in self.members), *self.images)
         script = self.work / "fence"
         script.write_text(f"#!/bin/sh\nexec {shlex.join([sys.executable, '-S', str(HERE / 'fence.py'), str(self.work / 'power')])}\n")
         script.chmod(0o755)
@@ -73,7 +75,7 @@ class Cluster:
 
     def leader(self):
         def only_leader():
-            leaders = [host for host in self.hosts if host.read("quorum/is_leader") == "1"]
+            leaders = [host for host in self.members if host.read("quorum/is_leader") == "1"]
             return len(leaders) == 1 and leaders[0]
 
         return wait_until(only_leader, "one leader")

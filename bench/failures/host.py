@@ -9,21 +9,22 @@ from commands import Failure, attempt, run, wait_until
 
 HERE = Path(__file__).resolve().parent
 DEVICES = ("meta", "data")
+SLOTS = 3  # hosts with a higher number have none
 CONNECTIONS = Path("/run/fuse-connections")
 
 
 class Host:
-    def __init__(self, slot, work, switch, scoutfs):
-        self.slot = slot
-        self.address = f"10.77.0.{10 + slot}"
-        self.port = f"port{slot}"
+    def __init__(self, number, work, switch, scoutfs):
+        self.number = number
+        self.address = f"10.77.0.{10 + number}"
+        self.port = f"port{number}"
         self.work = work
         self.switch = switch
         self.scoutfs = scoutfs
-        self.mountpoint = work / f"mnt{slot}"
-        self.directory = f"host{slot}"  # on the volume
-        self.log = work / f"host{slot}.log"
-        self.console = work / f"host{slot}-console.log"
+        self.mountpoint = work / f"mnt{number}"
+        self.directory = f"host{number}"  # on the volume
+        self.log = work / f"host{number}.log"
+        self.console = work / f"host{number}-console.log"
         self.init = 0  # the first process, as seen from outside; 0 while the power is off
         self.frozen = ""  # the pid of the daemon while it is stopped
         self.processes = []
@@ -32,7 +33,7 @@ class Host:
         self.mountpoint.mkdir()
 
     def __str__(self):
-        return f"host {self.slot}"
+        return f"host {self.number}"
 
     def command(self, *words):
         """The command line that runs a program on this host."""
@@ -67,13 +68,15 @@ class Host:
         self.switch.plug(self.port, self.init)
         self.run("sh", "-ec", f"ip link set lo up; ip address add {self.address}/24 dev eth0; ip link set eth0 up")
         meta, data = map(self.attach, DEVICES)
-        self.start(self.scoutfs, "fenced", "-c", agent_configuration)
-        words = [f"metadev_path={meta}", f"quorum_slot_nr={self.slot}", *(f"{name}={value}" for name, value in options.items())]
+        if self.number < SLOTS:
+            self.start(self.scoutfs, "fenced", "-c", agent_configuration)
+        slot = [f"quorum_slot_nr={self.number}"] if self.number < SLOTS else []
+        words = [f"metadev_path={meta}", *slot, *(f"{name}={value}" for name, value in options.items())]
         return self.start(self.scoutfs, "mount", f"--log={self.log}", "-o", ",".join(words), data, self.mountpoint)
 
     def attach(self, device):
         """Returns a new loop device that reaches an image over a path of this host."""
-        path = self.work / f"{device}{self.slot}"
+        path = self.work / f"{device}{self.number}"
         path.touch()
         self.paths[device] = self.start(sys.executable, HERE / "device_path.py", self.work / f"{device}.img", path, piped=True)
         self.await_line(self.paths[device], "the path to a device")
@@ -104,7 +107,7 @@ class Host:
             os.close(self.loops.pop())
 
     def fuse_connections(self):
-        own = [self.mountpoint.name, *(f"{device}{self.slot}" for device in DEVICES)]
+        own = [self.mountpoint.name, *(f"{device}{self.number}" for device in DEVICES)]
         for line in Path(f"/proc/{self.init}/mountinfo").read_text().splitlines():
             _, _, device, _, mountpoint, *_ = line.split(" ")
             if any(mountpoint.endswith(f"/{self.work.parent.name}/{self.work.name}/{name}") for name in own):

@@ -1,4 +1,4 @@
-"""Runs cases on three hosts, and prints for each the longest stall of a healthy host without the fence script's time, who was fenced, and the elections.
+"""Runs cases on four hosts, and prints for each the longest stall of a healthy host without the fence script's time, who was fenced, and the elections.
 
 Ends with 1 if the wrong host is fenced, a healthy host does not go on, an acknowledged file is lost, or 'scoutfs check' finds a problem.
 A stall over its bound is marked, and is no failure. SCOUTFS=OTHER/scoutfs measures another build.

@@ -45,7 +45,7 @@ def soak(trial, seconds, seed):
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             trial.hold(choices.uniform(1, MAX_CALM_SECONDS))
-            for host in choices.sample(trial.hosts, choices.choice((1, 1, 1, 2, 3))):
+            for host in choices.sample(trial.hosts, choices.choice((1, 1, 1, 2, len(trial.hosts)))):
                 host.freeze()
                 freezes += 1
             trial.hold(choices.uniform(0, MAX_FREEZE_SECONDS))

@@ -21,6 +21,7 @@ class Trial:
         self.cluster = cluster
         self.switch = cluster.switch
         self.hosts = cluster.hosts
+        self.client = cluster.client
         self.timeouts = cluster.timeouts
         self.name = name
         self.pause_seconds = pause_seconds
@@ -37,10 +38,10 @@ class Trial:
 
     def find_roles(self):
         self.leader = self.cluster.leader()
-        self.member, self.other = (host for host in self.hosts if host != self.leader)
+        self.member, self.other = (host for host in self.cluster.members if host != self.leader)
 
     def writer(self, host, directory):
-        return Writer(host, directory, f"{self.name}-{host.slot}-", self.pause_seconds)
+        return Writer(host, directory, f"{self.name}-{host.number}-", self.pause_seconds)
 
     def blame(self, *hosts, fence=True):
         """Calls hosts broken, before the fault begins: their stalls do not count, and one of them may be fenced."""
@@ -79,7 +80,7 @@ class Trial:
         return ", ".join(f"{self.role(fence.host)} ({fence.reason})" for fence in self.fences()) or "nobody"
 
     def role(self, host):
-        return "leader" if host == self.leader else "member" if host == self.member else "other member"
+        return {self.leader: "leader", self.member: "member", self.client: "client"}.get(host, "other member")
 
     def wait_until(self, condition, what):
         """Ends early if the wrong host is fenced."""
@@ -110,7 +111,7 @@ class Trial:
             host.power_off()
 
     def finish(self):
-        """Asserts what holds for each case, and leaves three hosts mounted."""
+        """Asserts what holds for each case, and leaves all hosts mounted."""
         self.await_progress(self.healthy())
         self.repair()
         self.await_progress(self.hosts)
@@ -125,7 +126,7 @@ class Trial:
         self.cluster.boot()
         for host in self.hosts:
             names = [name for writer in self.writers + self.stopped if writer.host == host for name in writer.names]
-            self.cluster.read_back(self.hosts[host.slot - 1], names)
+            self.cluster.read_back(self.hosts[host.number - 1], names)
             self.cluster.acknowledged += names
         self.check_fences()
         return result

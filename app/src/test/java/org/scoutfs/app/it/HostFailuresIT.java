@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.testing.Needs;
 
 /**
- * Three hosts lose power, devices or parts of their network. Only a broken host is fenced, the others go on, and no
+ * Four hosts lose power, devices or parts of their network. Only a broken host is fenced, the others go on, and no
  * acknowledged file is lost. {@code bench/failures.sh} has the cases and their assertions; those that are left out here
  * take long, or hold only on a machine that answers in time.
  */
@@ -44,6 +44,7 @@ class HostFailuresIT {
             "member-receives-nothing",
             "member-loses-large-packets",
             "idle-member-returns",
+            "client-is-back-in-time",
             "network-is-away-55-s",
             "network-and-devices-are-away");
 

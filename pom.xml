@@ -78,7 +78,14 @@
              StringSplitter: wants Guava's Splitter;
              ArrayRecordComponent: names and values are bytes, handed over and never compared;
              ThreadPriorityCheck: yields stand in short spins only. -->
-        <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:ThreadPriorityCheck:OFF</errorprone.checks>
+        <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:ThreadPriorityCheck:OFF ${unused.android} ${unused.injection} ${unused.guava} ${unused.protobuf} ${unused.test-libraries} ${unused.own-plugins}</errorprone.checks>
+        <!-- Checks for libraries that no source here uses. They cannot find anything, but each is called for the whole syntax tree. -->
+        <unused.android>-Xep:BundleDeserializationCast:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF -Xep:OutlineNone:OFF -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:SwigMemoryLeak:OFF -Xep:WakelockReleasedDangerously:OFF</unused.android>
+        <unused.injection>-Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:CloseableProvides:OFF -Xep:DaggerProvidesNull:OFF -Xep:EmptySetMultibindingContributions:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:InjectInvalidTargetingOnScopingAnnotation:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectScopeAnnotationOnInterfaceOrAbstractClass:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:MisplacedScopeAnnotations:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF</unused.injection>
+        <unused.guava>-Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:CacheLoaderNull:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:DoNotMockAutoValue:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MultimapKeys:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:RxReturnValueIgnored:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF</unused.guava>
+        <unused.protobuf>-Xep:AvoidValueSetter:OFF -Xep:IgnoredPureGetter:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MixedDescriptors:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:RedundantSetterCall:OFF -Xep:SetUnrecognized:OFF -Xep:UnnecessaryCopy:OFF -Xep:WrongOneof:OFF</unused.protobuf>
+        <unused.test-libraries>-Xep:ChainedAssertionLosesContext:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:ExtendingJUnitAssert:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:MissingTestCall:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:ParametersButNotParameterized:OFF -Xep:RuleNotRun:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF</unused.test-libraries>
+        <unused.own-plugins>-Xep:ASTHelpersSuggestions:OFF -Xep:BugPatternNaming:OFF -Xep:InjectOnBugCheckers:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF</unused.own-plugins>
         <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.scoutfs -Xep:RequireExplicitNullMarking:ERROR</nullaway.checks>
 
         <!-- What every JVM that runs our tests is given. Huge pages, here and for the compiler: where page faults are expensive, as in many virtual
@@ -87,7 +94,10 @@
         <!-- Integration tests and the daemons that they start live for seconds, so the second compiler costs more than it gives.
              Empty for long runs: -Dtest.short-lived= -->
         <test.short-lived>-XX:TieredStopAtLevel=1</test.short-lived>
-        <!-- The same holds for quick unit tests: without it they need a third less processor time. Slow ones, and those asked for by name, have it. -->
+        <!-- Commands hash contents, and only the second compiler uses the processor's SHA instructions, which are 13 times as fast.
+             A limit of one node makes it leave all other methods to the first compiler. -->
+        <test.commands>-XX:CompileCommand=quiet -XX:CompileCommand=MaxNodeLimit,*::*,1 -XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05</test.commands>
+        <!-- Without the second compiler, quick unit tests need a third less processor time. Slow ones, and those asked for by name, have it. -->
         <test.jit-level>1</test.jit-level>
         <!-- For the commands and daemons that integration tests start; the tests' own JVMs have assertions on anyway.
              Empty for measurements: -Dtest.assertions= -->
@@ -96,6 +106,7 @@
         <argLine/>
         <!-- Unit test classes that run at the same time, each in a JVM of its own. Quick tests seldom wait, and each JVM has to warm up. -->
         <test.forks>2</test.forks>
+        <test.alone-forks>1</test.alone-forks>
         <!-- Seconds for the unit tests of one module. 0 for long runs: -Dtest.timeout=0 -->
         <test.timeout>1200</test.timeout>
 
@@ -399,7 +410,8 @@
                         <!-- One of the two executions below has none of the tests that somebody asks for by name. -->
                         <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                         <reuseForks>true</reuseForks>
-                        <runOrder>alphabetical</runOrder>
+                        <!-- The long tests that mostly wait then run beside others, and not by themselves at the end. -->
+                        <runOrder>reversealphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <systemPropertyVariables>
@@ -413,7 +425,7 @@
                         <environmentVariables>
                             <PATH>${env.PATH}:/usr/sbin:/sbin</PATH>
                             <LC_ALL>C.UTF-8</LC_ALL>
-                            <SCOUTFS_JAVA_OPTS>${test.assertions}</SCOUTFS_JAVA_OPTS>
+                            <SCOUTFS_JAVA_OPTS>${test.assertions} ${test.commands}</SCOUTFS_JAVA_OPTS>
                             <!-- Most live too briefly to gain by early compilation. One test waits until a daemon gives up. -->
                             <SCOUTFS_DAEMON_JAVA_OPTS>${test.assertions} ${test.short-lived} -XX:CompileThresholdScaling=1 -Dscoutfs.signal_seconds=30</SCOUTFS_DAEMON_JAVA_OPTS>
                         </environmentVariables>
@@ -467,7 +479,7 @@
                             <goal>verify</goal>
                         </goals>
                         <configuration>
-                            <forkCount>1</forkCount>
+                            <forkCount>${test.alone-forks}</forkCount>
                             <groups>(${test.integration-tags}) &amp; alone</groups>
                         </configuration>
                     </execution>
@@ -494,6 +506,8 @@
             <properties>
                 <tier.quick>off</tier.quick>
                 <tier.system>system</tier.system>
+                <!-- Both of this tier have namespaces of their own: one mostly waits, and the other computes at a low priority. -->
+                <test.alone-forks>2</test.alone-forks>
                 <test.forks>3</test.forks>
                 <test.jit-level>4</test.jit-level>
                 <style>skip</style>

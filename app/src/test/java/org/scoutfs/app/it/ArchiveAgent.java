@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +70,18 @@ final class ArchiveAgent implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of("env"));
         environment.forEach((name, value) -> words.add(name + "=" + value));
         words.addAll(CommandJvm.command());
+        // These commands hash: see test.commands in pom.xml.
+        int compiler = words.indexOf("-XX:TieredStopAtLevel=1");
+        words.remove(compiler);
+        words.addAll(
+                compiler,
+                Arrays.stream(System.getenv()
+                                .getOrDefault("SCOUTFS_JAVA_OPTS", "")
+                                .split(" "))
+                        .filter(word -> !word.isEmpty())
+                        .toList());
+        // An archive that was made with more jars would be of no use to the other commands.
+        words.remove("-XX:+AutoCreateSharedArchive");
         // as the launcher has it for the commands of 'scoutfs archive'
         int classPath = words.indexOf("-cp") + 1;
         Path jar = Path.of(words.get(classPath).split(File.pathSeparator, 2)[0]);
@@ -79,10 +92,6 @@ final class ArchiveAgent implements AutoCloseable {
     /** Runs a command of the agent to its end. */
     Programs.Result run(long timeoutSeconds, String command, String... more) throws IOException, InterruptedException {
         List<String> java = command(environment);
-        if (command.equals("verify")) {
-            // only the second compiler uses the processor's SHA-256, and old stores have gigabytes of holes to hash
-            java.remove("-XX:TieredStopAtLevel=1");
-        }
         java.addAll(words(command, more));
         return Programs.run(timeoutSeconds, java);
     }

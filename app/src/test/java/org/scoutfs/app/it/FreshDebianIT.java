@@ -32,7 +32,7 @@ class FreshDebianIT {
         String repository = "MAVEN_REPOSITORY=" + System.getProperty("localRepository", "");
 
         Programs.Result result =
-                Programs.run(2400, List.of("env", repository, FEWER_CHECKS, root + "/.ci/fresh-debian"));
+                Programs.run(2400, List.of("nice", "env", repository, FEWER_CHECKS, root + "/.ci/fresh-debian"));
 
         System.out.println(result.output());
         Needs.that(result.exitCode() != NO_DEBIAN, "a Debian mirror", result.output());

@@ -157,8 +157,8 @@ class MistakesTest {
                         early,
                         new Mistake("TCP's pause is ignored", "server/Watchdog.isOverdue", "knowsProbes", Edit.TRUE)),
                 causes(
-                        45,
-                        FENCED,
+                        96,
+                        STALL,
                         leftOut("the lead is not handed over", "quorum/LeaderFitness.judge", "hasPlainMajority")),
                 causes(
                         52,

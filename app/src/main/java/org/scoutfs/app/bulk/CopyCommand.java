@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import org.scoutfs.app.requests.PathInput;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.cli.output.ByteText;
@@ -62,6 +63,7 @@ public final class CopyCommand extends BulkCommand {
     void run() throws FsException, IOException {
         String end = paths.getLast();
         List<String> sources = paths.subList(0, paths.size() - 1);
+        PathInput.requireUnambiguous(sources);
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();
                 SlowReads reads = new SlowReads(this::notice)) {

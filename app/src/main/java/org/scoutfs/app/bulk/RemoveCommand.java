@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
         name = "remove",
         description = {
             "Remove directories of a mounted volume with everything in them.%n",
-            "The daemon removes them in large batches, much faster than rm, and does not ask. The command refuses /"
-                    + " and what has a mount in it, and follows no symbolic links. You can remove what you could"
-                    + " remove with rm.%n"
+            "The daemon removes them in large batches, much faster than rm, and does not ask. The command refuses '/',"
+                    + " '..', '.' among other names, and what has a mount in it. It follows no symbolic links. You can"
+                    + " remove what you could remove with rm.%n"
         },
         footer = {"", "Example:", "  scoutfs remove /mnt/archive/scratch/run-17"})
 public final class RemoveCommand extends BulkCommand {
@@ -81,9 +81,10 @@ public final class RemoveCommand extends BulkCommand {
     }
 
     private void remove(String given) throws FsException, IOException {
-        if (directories.size() > 1 && endsInDots(NameText.path(given))) {
-            // Many shells expand .* to these two as well.
-            failed(given, Errno.EINVAL, "'.', '..' and '/' are not removed together with other names");
+        // Many shells expand .* to '.' and '..', and .? to '..' alone.
+        Path named = NameText.path(given);
+        if (named.endsWith("..") || directories.size() > 1 && endsInDots(named)) {
+            failed(given, Errno.EINVAL, "a pattern may have produced this; give the directory by its own name");
             return;
         }
         Path path = exact(given);

@@ -86,6 +86,31 @@ class BulkIT {
     }
 
     @Test
+    void aFileNamedDashIsNotSkippedInSilence() throws Exception {
+        Path source = Files.createDirectories(root.resolve("dash/source"));
+        Path into = Files.createDirectories(root.resolve("dash/into"));
+        in(source, "echo precious > ./-; echo other > other");
+
+        for (List<String> words :
+                List.of(List.of("copy", "-", "other", into.toString()), List.of("archive", "state", "-", "other"))) {
+            Programs.Result result = runIn(source, words);
+            assertThat(result.exitCode()).as(result.output()).isOne();
+            assertThat(result.output()).contains("also a name in this directory", "./-");
+        }
+        assertThat(into).isEmptyDirectory();
+        assertThat(runIn(source, List.of("copy", "./-", "other", into.toString()))
+                        .exitCode())
+                .isZero();
+        assertThat(into.resolve("-")).hasContent("precious");
+    }
+
+    private static Programs.Result runIn(Path directory, List<String> words) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
+        command.addAll(CommandJvm.command(words.toArray(String[]::new)));
+        return Programs.run(SECONDS, command);
+    }
+
+    @Test
     void refusesToRemoveWhatIsMountedOrNoTree() throws Exception {
         for (String refused : List.of("/", root.toString(), root.getParent().toString())) {
             Programs.Result result = run("remove", refused);
@@ -96,7 +121,8 @@ class BulkIT {
         assertThat(run("remove", file.toString()).output()).contains("use rm: Not a directory");
         Path inner = Files.createDirectories(root.resolve("dots/inner"));
         assertThat(run("remove", inner + "/.", inner + "/..").exitCode()).isOne();
-        assertThat(inner).as("what a shell makes of .*").exists();
+        assertThat(run("remove", inner + "/..").exitCode()).isOne();
+        assertThat(inner).as("what a shell makes of .* and .?").exists();
         Path elsewhere = Files.createDirectories(dir.resolve("elsewhere"));
         assertThat(run("remove", elsewhere.toString()).output()).contains("no directory of a mounted ScoutFS volume");
         assertThat(elsewhere).exists();

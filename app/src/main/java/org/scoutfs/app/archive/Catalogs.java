@@ -5,11 +5,14 @@ import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -37,6 +40,7 @@ final class Catalogs implements AutoCloseable {
     private final List<ObjectStorage> own = new ArrayList<>();
     private final Consumer<String> remarks;
     private final Set<String> reasons = new LinkedHashSet<>();
+    private final Map<Catalog, Set<CatalogState>> damagedStates = new HashMap<>();
     private final boolean several;
     private Errno errno = Errno.ENOENT;
     private @Nullable Damage leastDamaged;
@@ -48,12 +52,11 @@ final class Catalogs implements AutoCloseable {
     private record Candidate(Named named, CatalogState state) {}
 
     /**
-     * What is wrong with a catalog.
+     * A catalog with damaged states.
      *
-     * @param states those that are damaged
-     * @param sound the last other one before the state that was asked for
+     * @param sound its last sound state before the one that was asked for
      */
-    record Damage(String store, Catalog catalog, Set<CatalogState> states, CatalogState sound) {}
+    record Damage(String store, Catalog catalog, CatalogState sound) {}
 
     /** What a command does with a state. */
     @FunctionalInterface
@@ -99,6 +102,12 @@ final class Catalogs implements AutoCloseable {
 
     /** @param at null for the latest state */
     <T> T use(Moment.@Nullable At at, Use<T> use) throws FsException {
+        return use(at, use, _ -> true);
+    }
+
+    /** @param found false for a result that makes it try the next store. If no store has a better one, it stands */
+    <T> T use(Moment.@Nullable At at, Use<T> use, Predicate<T> found) throws FsException {
+        Optional<T> notFound = Optional.empty();
         List<Candidate> left = new ArrayList<>();
         catalogs.forEach(named -> states(named, at).forEach(state -> left.add(new Candidate(named, state))));
         Set<Named> damaged = new LinkedHashSet<>();
@@ -107,8 +116,11 @@ final class Catalogs implements AutoCloseable {
             Candidate next = left.removeFirst();
             try {
                 T result = use.with(next.named.catalog, next.state);
-                reportUse(next, left);
-                return result;
+                if (found.test(result)) {
+                    reportUse(next, left);
+                    return result;
+                }
+                notFound = Optional.of(result);
             } catch (ObjectException | CorruptionException e) {
                 failed(next.named.store, e);
                 if (damaged.add(next.named) && !left.isEmpty() && isBehind(left.getFirst(), next)) {
@@ -127,6 +139,10 @@ final class Catalogs implements AutoCloseable {
                                     + time(left.getFirst().state)));
                 }
             }
+        }
+        if (notFound.isPresent()) {
+            reasons.forEach(remarks);
+            return notFound.get();
         }
         damaged.forEach(named -> findSound(named, at));
         String why = String.join("; ", reasons);
@@ -198,6 +214,7 @@ final class Catalogs implements AutoCloseable {
     private Optional<CatalogState> findSound(Named named, Moment.@Nullable At at) {
         try {
             Set<CatalogState> damaged = Set.copyOf(named.catalog.verify(_ -> {}));
+            damagedStates.put(named.catalog, damaged);
             CatalogState sound = named.catalog.states().stream()
                     .filter(state ->
                             !damaged.contains(state) && (at == null || state.unixSeconds() <= at.unixSeconds()))
@@ -206,13 +223,18 @@ final class Catalogs implements AutoCloseable {
             if (sound != null
                     && !damaged.isEmpty()
                     && (leastDamaged == null || sound.unixSeconds() > leastDamaged.sound.unixSeconds())) {
-                leastDamaged = new Damage(named.store, named.catalog, damaged, sound);
+                leastDamaged = new Damage(named.store, named.catalog, sound);
             }
             return Optional.ofNullable(sound);
         } catch (IOException | FsException e) {
             // the first failure is reported
             return Optional.empty();
         }
+    }
+
+    /** The states of a catalog that are known to be damaged. */
+    Set<CatalogState> damaged(Catalog catalog) {
+        return damagedStates.getOrDefault(catalog, Set.of());
     }
 
     /** After {@link #use} has failed: the catalog with the latest sound state; null if there is none. */

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
@@ -72,9 +71,12 @@ public final class LogCommand extends ListingCommand {
                 Catalogs catalogs = Catalogs.ofNames(stores, host, this::remark)) {
             List<PathHistory.Moment> moments;
             try {
-                moments = catalogs.use(null, (catalog, _) -> moments(catalog, path, Set.of()));
+                moments = catalogs.use(
+                        null,
+                        (catalog, _) -> moments(catalog, path, catalogs.damaged(catalog)),
+                        found -> !found.isEmpty());
             } catch (FsException e) {
-                listSound(catalogs.leastDamaged(), path, out);
+                listSound(catalogs, path, out);
                 throw e;
             }
             if (moments.isEmpty()) {
@@ -153,10 +155,12 @@ public final class LogCommand extends ListingCommand {
         return new PathHistory(catalog, names(path), ContentsChoice::stored).moments(damaged);
     }
 
-    private void listSound(Catalogs.@Nullable Damage damage, String path, Output out) throws FsException {
+    private void listSound(Catalogs catalogs, String path, Output out) throws FsException {
+        Catalogs.Damage damage = catalogs.leastDamaged();
         try {
             if (damage != null) {
-                moments(damage.catalog(), path, damage.states()).forEach(moment -> out.row(new LogRow(moment)));
+                moments(damage.catalog(), path, catalogs.damaged(damage.catalog()))
+                        .forEach(moment -> out.row(new LogRow(moment)));
             }
         } catch (IOException e) {
             // the first failure is reported

@@ -160,6 +160,22 @@ class CatalogsTest {
                 .isZero();
         assertThat(into.resolve("file")).hasContent("the second");
         assertThat(run("ls", "--at", "@" + 2 * WrittenStates.TIME, "/").out()).contains(" 10 ");
+        assertThat(run("log", "/file").out()).contains(" 10 ");
+    }
+
+    @Test
+    void logFindsAFileThatOnlyTheOlderCatalogHas() throws FsException, IOException {
+        states.stores.remove(two);
+        states.create("/gone", "12345").archive(one);
+        states.publish();
+        states.stores.set(0, two);
+        states.remove("/gone");
+        states.publish();
+
+        InProcess.Result result = run("log", "/gone");
+        assertThat(result.out()).contains(" 5 ");
+        assertThat(result.err()).contains("used the catalog in " + one.location());
+        assertThat(run("log", "/never").err()).contains("no state in the catalog has '/never'");
     }
 
     @Test

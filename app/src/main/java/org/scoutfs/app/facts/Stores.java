@@ -34,7 +34,7 @@ public final class Stores {
     /** An answer that took longer than its caller could wait is good for the next one, unless it is as old as this. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** The first poll of buckets also loads the S3 library, which takes many seconds on a busy host. */
+    /** The first poll of a store also loads classes, which takes many seconds on a busy host. */
     private static final long START_TIMEOUT_MS = 20_000;
 
     private final List<String> names;
@@ -99,6 +99,7 @@ public final class Stores {
                 .forEach(mount -> mountPoints.put(Long.parseUnsignedLong(mount.fsid(), 16), mount.mountPoint()));
         Map<String, Callable<Optional<ArchiveProgress>>> ofDirectories = new LinkedHashMap<>();
         Map<String, Callable<Optional<ArchiveProgress>>> ofBuckets = new LinkedHashMap<>();
+        Map<String, Callable<Optional<ArchiveProgress>>> ofVolumes = new LinkedHashMap<>();
         for (String path : names) {
             if (!Storages.isBucket(path)) {
                 ofDirectories.put(path, () -> {
@@ -110,7 +111,7 @@ public final class Stores {
             }
             if (isDue(backlogs.get(path))) {
                 // Apart from the others: these are asked of volumes, which may not answer.
-                (Storages.isBucket(path) ? ofBuckets : ofDirectories).put("backlog of " + path, () -> {
+                (Storages.isBucket(path) ? ofBuckets : ofVolumes).put("backlog of " + path, () -> {
                     Optional<ArchiveProgress> _ =
                             keep(formerOwners, path, () -> source.formerOwners(path, mountPoints));
                     return keep(backlogs, path, () -> source.backlog(path, mountPoints));
@@ -118,9 +119,13 @@ public final class Stores {
             }
         }
         long deadline = TimedCalls.deadline(started.getAndSet(true) ? timeoutMs : timeoutMs + source.startTimeoutMs());
-        TimedCalls.Asked<Optional<ArchiveProgress>> inFlight = questions.begin(ofBuckets);
-        Map<String, Optional<ArchiveProgress>> answers = questions.ask(ofDirectories, timeoutMs);
-        inFlight.await(deadline);
+        TimedCalls.Asked<Optional<ArchiveProgress>> bucketPolls = questions.begin(ofBuckets);
+        TimedCalls.Asked<Optional<ArchiveProgress>> volumePolls = questions.begin(ofVolumes);
+        long volumeDeadline = TimedCalls.deadline(timeoutMs);
+        Map<String, Optional<ArchiveProgress>> answers =
+                questions.begin(ofDirectories).await(deadline);
+        volumePolls.await(volumeDeadline);
+        bucketPolls.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
         for (String path : names) {
             ArchiveProgress progress = Storages.isBucket(path)

@@ -25,7 +25,7 @@ import org.scoutfs.format.VolumeLayout;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
-    /** A poll takes three times as long at the most, but for the first one at a bucket ({@link Stores}). */
+    /** A poll takes three times as long at the most, but for the first one of a store ({@link Stores}). */
     private static final long TIMEOUT_MS = 2_000;
 
     /** For questions that go through leaders, which wait two seconds for answers of others. */

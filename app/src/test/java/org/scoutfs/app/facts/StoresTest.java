@@ -91,6 +91,12 @@ class StoresTest {
     }
 
     @Test
+    void slowStartIsNoDirectoryThatIsDown() throws Exception {
+        store.sound = new CompletableFuture<Boolean>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
+        assertThat(isUp(new Stores(List.of("no-such-directory"), 0, 0, store))).isTrue();
+    }
+
+    @Test
     void bucketThatHangsIsDownAndIsNotAskedAgain() throws Exception {
         store.sound = new CompletableFuture<>();
         store.startTimeoutMs = 10;

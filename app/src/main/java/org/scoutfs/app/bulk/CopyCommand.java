@@ -52,6 +52,12 @@ public final class CopyCommand extends BulkCommand {
     private boolean verify;
 
     @Option(
+            names = "--no-unpack",
+            description = "Copy each SOURCE as it is, also if it is named - or ends in .tar. Use this with patterns"
+                    + " such as *.")
+    private boolean noUnpack;
+
+    @Option(
             names = "--offline",
             paramLabel = "wait|skip|fail",
             description = "Choose what to do with files whose contents are only in an archive: wait until they are"
@@ -63,7 +69,9 @@ public final class CopyCommand extends BulkCommand {
     void run() throws FsException, IOException {
         String end = paths.getLast();
         List<String> sources = paths.subList(0, paths.size() - 1);
-        PathInput.requireUnambiguous(sources);
+        if (!noUnpack) {
+            PathInput.requireUnambiguous(sources);
+        }
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();
                 SlowReads reads = new SlowReads(this::notice)) {
@@ -102,7 +110,7 @@ public final class CopyCommand extends BulkCommand {
         survey.waits().forEach(this::notice);
     }
 
-    private static void copy(String path, CopyTask task, LocalSource local) throws IOException, FsException {
+    private void copy(String path, CopyTask task, LocalSource local) throws IOException, FsException {
         if (isArchive(path)) {
             try (InputStream tar = path.equals("-")
                     ? new FileInputStream(FileDescriptor.in)
@@ -143,8 +151,8 @@ public final class CopyCommand extends BulkCommand {
         }
     }
 
-    private static boolean isArchive(String path) {
-        return path.equals("-") || path.endsWith(".tar");
+    private boolean isArchive(String path) {
+        return !noUnpack && (path.equals("-") || path.endsWith(".tar") && !Files.isDirectory(NameText.path(path)));
     }
 
     /** Whether a source is a directory that the daemon can read for us: what is mounted in it, it would not see. */

@@ -5,10 +5,12 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.WalkReply;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
@@ -67,27 +69,52 @@ public final class RemoveCommand extends BulkCommand {
         }
     }
 
+    /** An argument, and the place that it named at the start. */
+    private record Named(String given, Path path) {}
+
     @Override
     void run() throws IOException {
-        for (String directory : directories) {
+        // All names are resolved first, since one of the trees may contain the working directory.
+        List<Named> trees = new ArrayList<>();
+        for (String given : directories) {
+            try {
+                if (mayBeAccident(NameText.path(given))) {
+                    failed(given, Errno.EINVAL, "a pattern may have produced this; give the directory by its own name");
+                } else {
+                    trees.add(new Named(given, exact(given)));
+                }
+            } catch (IOException e) {
+                failed(given, Failures.errno(e), "");
+            }
+        }
+        for (Named tree : trees) {
             if (!isStopped()) {
                 try {
-                    remove(directory);
+                    remove(tree.given, tree.path);
                 } catch (FsException e) {
-                    failed(directory, e);
+                    failed(tree.given, e);
                 }
             }
         }
     }
 
-    private void remove(String given) throws FsException, IOException {
-        // Many shells expand .* to '.' and '..', and .? to '..' alone.
-        Path named = NameText.path(given);
-        if (named.endsWith("..") || directories.size() > 1 && endsInDots(named)) {
-            failed(given, Errno.EINVAL, "a pattern may have produced this; give the directory by its own name");
-            return;
-        }
-        Path path = exact(given);
+    /** Many shells expand {@code .*} to {@code .} and {@code ..}, and {@code .?} to {@code ..} alone. */
+    private boolean mayBeAccident(Path named) {
+        return withoutLastDots(named).endsWith("..") || directories.size() > 1 && named.endsWith(".");
+    }
+
+    private static Path withoutLastDots(Path path) {
+        Path parent = path.getParent();
+        return parent != null && path.endsWith(".") ? withoutLastDots(parent) : path;
+    }
+
+    @Override
+    String advice(Errno kind) {
+        // The usual advice is about a name that is in the way of a copy.
+        return kind == Errno.ENOTDIR ? "" : super.advice(kind);
+    }
+
+    private void remove(String given, Path path) throws FsException, IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             failed(given, Errno.ENOTDIR, "this is no directory; use rm");
             return;
@@ -115,11 +142,9 @@ public final class RemoveCommand extends BulkCommand {
 
     /** Absolute, without symbolic links on the way; the last name may be one. */
     private static Path exact(String given) throws IOException {
-        Path path = NameText.path(given).toAbsolutePath();
+        Path path = withoutLastDots(NameText.path(given).toAbsolutePath());
         Path parent = path.getParent();
-        return parent == null || endsInDots(path)
-                ? path.toRealPath()
-                : parent.toRealPath().resolve(path.getFileName());
+        return parent == null ? path : parent.toRealPath().resolve(path.getFileName());
     }
 
     /** Why this is not removed; empty if nothing speaks against it. */

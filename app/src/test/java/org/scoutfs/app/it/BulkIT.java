@@ -104,6 +104,32 @@ class BulkIT {
         assertThat(into.resolve("-")).hasContent("precious");
     }
 
+    @Test
+    void namesThatEndInTarCanBeCopiedAsTheyAre() throws Exception {
+        Path source = Files.createDirectories(root.resolve("tars/source"));
+        Path into = Files.createDirectories(root.resolve("tars/into"));
+        in(source, "mkdir directory.tar; echo inside > directory.tar/f; tar -cf file.tar directory.tar; echo x > ./-");
+
+        Programs.Result result = runIn(source, List.of("copy", "--no-unpack", "-", "file.tar", into.toString()));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(into.toFile().list()).containsExactlyInAnyOrder("-", "file.tar");
+        assertThat(into.resolve("file.tar")).hasSameBinaryContentAs(source.resolve("file.tar"));
+        succeeds("copy", source + "/directory.tar", into.toString());
+        assertThat(into.resolve("directory.tar/f")).hasContent("inside");
+    }
+
+    @Test
+    void removeGoesOnAfterAMissingNameAndAfterItsWorkingDirectory() throws Exception {
+        Path here = Files.createDirectories(root.resolve("siblings/here"));
+        Path sibling = Files.createDirectories(root.resolve("siblings/sibling"));
+
+        Programs.Result result = runIn(here, List.of("remove", "missing/name", "../here", "../sibling"));
+
+        assertThat(result.output()).contains("'missing/name': No such file", "failed for 1 name");
+        assertThat(here).doesNotExist();
+        assertThat(sibling).doesNotExist();
+    }
+
     private static Programs.Result runIn(Path directory, List<String> words) throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
         command.addAll(CommandJvm.command(words.toArray(String[]::new)));
@@ -122,6 +148,9 @@ class BulkIT {
         Path inner = Files.createDirectories(root.resolve("dots/inner"));
         assertThat(run("remove", inner + "/.", inner + "/..").exitCode()).isOne();
         assertThat(run("remove", inner + "/..").exitCode()).isOne();
+        assertThat(run("remove", inner + "/../.").exitCode()).isOne();
+        Path link = Files.createSymbolicLink(root.resolve("link-to-inner"), inner);
+        assertThat(run("remove", link + "/.").output()).contains("use rm").doesNotContain("rename");
         assertThat(inner).as("what a shell makes of .* and .?").exists();
         Path elsewhere = Files.createDirectories(dir.resolve("elsewhere"));
         assertThat(run("remove", elsewhere.toString()).output()).contains("no directory of a mounted ScoutFS volume");

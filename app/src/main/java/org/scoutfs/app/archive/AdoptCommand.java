@@ -3,6 +3,8 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -47,13 +49,24 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
             }
             for (ArchiveStore store : stores) {
                 if (!Ownership.isOwner(volume, store)) {
+                    CatalogState last = new Catalog(store.storage(), host.clock(), host.random()::nextLong).latest();
                     Handover.toMounted(host, store, volume);
+                    if (last != null) {
+                        target.log().plain(adviceOnNewerFiles(store, last));
+                    }
                 }
                 target.log().plain(store.location() + " belongs to the volume at " + target.mountPath());
             }
             target.log().plain("start its agents anew");
         }
         return 0;
+    }
+
+    /** The volume may have been restored from an older state while this store was away. */
+    private static String adviceOnNewerFiles(ArchiveStore store, CatalogState last) {
+        return ("the last state in %s is of %s. If it has newer files than the volume, copy them before you prune:"
+                        + " 'scoutfs archive ls' and 'restore --path' read it with --at @%d")
+                .formatted(store.location(), LogRow.time(last.unixSeconds()), last.unixSeconds());
     }
 
     private void requireAdoptable(Volume volume, ArchiveStore store) throws FsException, IOException {

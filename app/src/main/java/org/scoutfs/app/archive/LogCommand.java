@@ -35,7 +35,7 @@ import picocli.CommandLine.ParameterException;
             "Show how a file or directory has changed, as the catalog in the store has it. The newest line comes last.",
             "The file may have been removed. The archive agent of this host shows each user their own files.",
             "With --store no mount is needed: name one path, from the root of the volume. Symbolic links of earlier"
-                    + " states are not followed."
+                    + " states are not followed. With several stores, it shows the newest catalog that has the path."
         },
         footer = {
             "",

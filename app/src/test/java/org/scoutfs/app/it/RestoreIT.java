@@ -120,7 +120,7 @@ class RestoreIT {
                     ObjectStorage.Held _ = opened.tryLock()) {
                 assertThat(agent(mount, store).run(SECONDS, "adopt").exitCode()).isEqualTo(1);
             }
-            succeed("adopt", target);
+            assertThat(succeed("adopt", target)).contains("copy them before you prune", "--at @");
             Files.writeString(mount.resolve("later"), "later");
             succeed("run", target, "--once");
             succeed("stage", target, mount + "/file");

@@ -97,8 +97,11 @@
         <!-- Commands hash contents, and only the second compiler uses the processor's SHA instructions, which are 13 times as fast.
              A limit of one node makes it leave all other methods to the first compiler. -->
         <test.commands>-XX:CompileCommand=quiet -XX:CompileCommand=MaxNodeLimit,*::*,1 -XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05</test.commands>
-        <!-- Without the second compiler, quick unit tests need a third less processor time. Slow ones, and those asked for by name, have it. -->
-        <test.jit-level>1</test.jit-level>
+        <!-- Without the second compiler, quick unit tests need a third less processor time. Those asked for by name have the JVM's defaults. -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- Slow unit tests need the second compiler, but with its defaults it takes almost half of their processor time.
+             Here it inlines less, and compiles only what is ten times as hot. -->
+        <test.frugal-jit>-XX:MaxInlineLevel=4 -XX:FreqInlineSize=100 -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.frugal-jit>
         <!-- For the commands and daemons that integration tests start; the tests' own JVMs have assertions on anyway.
              Empty for measurements: -Dtest.assertions= -->
         <test.assertions>-ea:org.scoutfs...</test.assertions>
@@ -380,7 +383,7 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <argLine>${test.jvm} -XX:TieredStopAtLevel=${test.jit-level} ${argLine}</argLine>
+                        <argLine>${test.jvm} ${test.jit} ${argLine}</argLine>
                         <forkCount>${test.forks}</forkCount>
                         <reuseForks>true</reuseForks>
                         <!-- A test that hangs fails the build, with a dump of all threads among the reports. -->
@@ -496,7 +499,7 @@
                 <tier.quick>off</tier.quick>
                 <tier.slow>slow &amp; !system</tier.slow>
                 <test.forks>3</test.forks>
-                <test.jit-level>4</test.jit-level>
+                <test.jit>${test.frugal-jit}</test.jit>
                 <style>skip</style>
             </properties>
         </profile>
@@ -509,7 +512,7 @@
                 <!-- Both of this tier have namespaces of their own: one mostly waits, and the other computes at a low priority. -->
                 <test.alone-forks>2</test.alone-forks>
                 <test.forks>3</test.forks>
-                <test.jit-level>4</test.jit-level>
+                <test.jit>${test.frugal-jit}</test.jit>
                 <style>skip</style>
             </properties>
         </profile>
@@ -523,7 +526,7 @@
             </activation>
             <properties>
                 <test.unit-tags>!off</test.unit-tags>
-                <test.jit-level>4</test.jit-level>
+                <test.jit/>
             </properties>
         </profile>
         <profile>

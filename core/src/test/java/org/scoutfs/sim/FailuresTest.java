@@ -6,13 +6,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fixed seeds of {@code ./scoutfs sim --failures} and {@code --mixed}. */
+/** Fixed seeds of {@code ./scoutfs sim --failures}. */
 class FailuresTest {
     private static final int SEEDS = 100;
 
@@ -51,27 +50,5 @@ class FailuresTest {
         assertThat(Failure.values())
                 .filteredOn(failure -> failure.effect != Failure.Effect.MAINTENANCE)
                 .allMatch(failure -> met.stream().anyMatch(kind -> kind.startsWith(Episode.words(failure) + ",")));
-    }
-
-    /** The seeds beyond the range have each found a fault once. */
-    @Test
-    @Tag("slow")
-    void theRulesHoldForEveryKindOfHost() throws Exception {
-        Set<String> met = new HashSet<>();
-        for (long seed : LongStream.concat(LongStream.rangeClosed(1, 55), LongStream.of(136, 492, 498, 640, 738, 994))
-                .toArray()) {
-            Outcome outcome = MixedPlans.of(seed).carryOut(Scenario.SILENT);
-            assertThat(outcome.finding())
-                    .as("./scoutfs sim --mixed --seed %d", seed)
-                    .isNull();
-            met.addAll(outcome.stallNanos().keySet());
-        }
-        assertThat(met)
-                .contains(
-                        "cut off, client, beside the module",
-                        "cut off, module member, it has the module",
-                        "restart, member, beside the module",
-                        "remount, member, beside the module",
-                        "devices hang, first leader, the module leads");
     }
 }

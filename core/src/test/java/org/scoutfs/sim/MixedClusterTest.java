@@ -2,14 +2,18 @@ package org.scoutfs.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.scoutfs.sim.Episode.Target;
 import org.scoutfs.sim.FailurePlan.Setup;
 
-/** What has gone wrong on real hosts with the kernel module or without a slot, as plans of the simulation. */
+/** Hosts with the kernel module or without a slot: what has gone wrong on real hosts, and fixed seeds. */
 class MixedClusterTest {
     private static void findsNothing(int modules, Episode... episodes) throws Exception {
         Setup setup = new Setup(3, true, false, 0, true, modules, false);
@@ -36,5 +40,27 @@ class MixedClusterTest {
     @Test
     void twoModulesGoOnWhenTheDevicesOfOurHostHang() throws Exception {
         findsNothing(2, new Episode(0, Failure.DEVICES_HANG, Target.FIRST_LEADER, 160_000, 2));
+    }
+
+    /** The seeds beyond the range have each found a fault once. */
+    @Test
+    @Tag("slow")
+    void theRulesHoldForEveryKindOfHost() throws Exception {
+        Set<String> met = new HashSet<>();
+        for (long seed : LongStream.concat(LongStream.rangeClosed(1, 55), LongStream.of(136, 492, 498, 640, 738, 994))
+                .toArray()) {
+            Outcome outcome = MixedPlans.of(seed).carryOut(Scenario.SILENT);
+            assertThat(outcome.finding())
+                    .as("./scoutfs sim --mixed --seed %d", seed)
+                    .isNull();
+            met.addAll(outcome.stallNanos().keySet());
+        }
+        assertThat(met)
+                .contains(
+                        "cut off, client, beside the module",
+                        "cut off, module member, it has the module",
+                        "restart, member, beside the module",
+                        "remount, member, beside the module",
+                        "devices hang, first leader, the module leads");
     }
 }

@@ -11,9 +11,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.scoutfs.app.requests.PathInput;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
+import org.scoutfs.cli.command.DashArgument;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.cli.progress.WaitLine;
 import org.scoutfs.error.FsException;
@@ -70,7 +70,7 @@ public final class CopyCommand extends BulkCommand {
         String end = paths.getLast();
         List<String> sources = paths.subList(0, paths.size() - 1);
         if (!noUnpack) {
-            PathInput.requireUnambiguous(sources);
+            DashArgument.requireUnambiguous(sources);
         }
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();

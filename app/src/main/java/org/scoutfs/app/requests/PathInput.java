@@ -5,9 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.List;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.command.DashArgument;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
@@ -29,21 +28,11 @@ public final class PathInput {
     /** @param nul whether the paths of a list end with NUL, and not with the line */
     public static void forEach(List<String> arguments, boolean nul, InputStream in, Visitor visitor)
             throws FsException, IOException {
-        requireUnambiguous(arguments);
+        DashArgument.requireUnambiguous(arguments);
         for (String path : arguments) {
             if (!(path.equals("-") ? read(in, nul, visitor) : visitor.path(path))) {
                 return;
             }
-        }
-    }
-
-    /** Refuses {@code -} among other names if a file has that name: a shell may have made it of {@code *}. */
-    public static void requireUnambiguous(List<String> arguments) throws FsException {
-        if (arguments.size() > 1 && arguments.contains("-") && Files.exists(Path.of("-"), LinkOption.NOFOLLOW_LINKS)) {
-            throw new FsException(
-                    Errno.EINVAL,
-                    "'-' stands for standard input, but it is also a name in this directory",
-                    new Advice("write ./- or ./* for files, and give - alone for standard input"));
         }
     }
 

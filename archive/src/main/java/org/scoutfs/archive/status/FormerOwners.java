@@ -10,10 +10,13 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /** Finds mounted volumes that expect to be archived into a store which belongs to another one. */
 public final class FormerOwners {
+    private static final System.Logger LOG = System.getLogger(FormerOwners.class.getName());
+
     private FormerOwners() {}
 
     /**
@@ -36,6 +39,9 @@ public final class FormerOwners {
                         if (is(volume, store)) {
                             found.put(mount.getKey(), text(mount.getValue(), store));
                         }
+                    } catch (FsException e) {
+                        // A mount that is ending or fails must not hide what is wrong with the other volumes.
+                        LOG.log(System.Logger.Level.DEBUG, "{0} is left out: {1}", mount.getValue(), Reason.of(e));
                     }
                 }
             }

@@ -175,7 +175,7 @@ final class ConnectionLife implements Lifecycle {
     private boolean isForced() {
         return parts.parked.count() > 0
                 || parts.readers.all().stream()
-                        .anyMatch(reader -> reader.exchange().inFlight().view().hasCallerInside())
+                        .anyMatch(reader -> reader.exchange().inFlight().keepsMountBusy())
                 || kernel.isInPlace();
     }
 

@@ -107,6 +107,7 @@ public final class DeviceChannel implements Source, Port {
     @Override
     public int send(int error, int bodyLength) {
         int length = reply.header(request.unique(), error, bodyLength);
+        exchange.inFlight().beginAnswer();
         long n = device.write(reply.address(), length);
         exchange.end();
         return n < 0 ? (int) n : 0;

@@ -72,6 +72,9 @@ public final class InFlight {
      */
     private volatile boolean answered;
 
+    /** The kernel may have the reply already, although the reader has not yet noted that it is delivered. */
+    private volatile boolean answering;
+
     private RequestKind type = RequestKind.NONE;
     private int pid;
     private long node;
@@ -89,6 +92,7 @@ public final class InFlight {
     void begin(long newUnique, RequestKind newType, int newPid, long newNode) {
         UNIQUE.setRelease(this, 0L);
         answered = false;
+        answering = false;
         VarHandle.storeStoreFence();
         type = newType;
         pid = newPid;
@@ -126,8 +130,22 @@ public final class InFlight {
         VarHandle.storeStoreFence();
     }
 
+    /** The reader is about to give the reply to the kernel. */
+    void beginAnswer() {
+        answering = true;
+    }
+
     void end() {
+        answering = true;
         answered = true;
+    }
+
+    /**
+     * Whether a caller certainly still waits with a file of the mount in use. A caller may get its reply, close the
+     * file and unmount before the reader runs again, so a request that is being answered does not count.
+     */
+    public boolean keepsMountBusy() {
+        return view().hasCallerInside() && !answering;
     }
 
     /** Whether the kernel has the reply to the last request. */

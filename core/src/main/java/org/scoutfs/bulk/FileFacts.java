@@ -47,6 +47,12 @@ public record FileFacts(
     /** The requests of versitygw. */
     public static final String GATEWAY_FLAGS = "scoutfs.hide.sam_flags";
 
+    /**
+     * The root directory's attribute with the stores of the archive. Its first line lists the stores whose copies do
+     * not count. The facts that users get of a file have that line under the same name.
+     */
+    public static final String ARCHIVE_SETTINGS = "scoutfs.hide.archive_settings";
+
     private static final int MAX_VALUE_BYTES = 4096;
     private static final int LIST_BYTES = 64 << 10;
     private static final int HEADER = FileStat.SIZE + 36;
@@ -120,6 +126,13 @@ public record FileFacts(
 
     public @Nullable String attribute(String name) {
         return attributes.get(name);
+    }
+
+    /** Returns these facts with one more attribute. */
+    public FileFacts with(String name, String value) {
+        Map<String, String> all = new TreeMap<>(attributes);
+        all.put(name, value);
+        return new FileFacts(stat, version, metaSeq, ctime, all, links);
     }
 
     /** Its places in one index. */

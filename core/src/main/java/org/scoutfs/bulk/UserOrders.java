@@ -17,6 +17,7 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles;
+import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
 /**
@@ -46,6 +47,9 @@ final class UserOrders implements TreeWalk.Visitor {
     private long nowSeconds;
     private @Nullable PinAccount pins;
 
+    /** The first line of {@link FileFacts#ARCHIVE_SETTINGS}; empty if the volume has none. */
+    private String unusableStores = "";
+
     /** Set by a failure that all further files would have too. */
     private boolean stopped;
 
@@ -71,11 +75,25 @@ final class UserOrders implements TreeWalk.Visitor {
             MemorySegment out)
             throws FsException {
         UserOrders batch = new UserOrders(order, vfs, who, names, UserRequest.decode(in), out);
+        batch.unusableStores = unusableStores(vfs);
         int used = order.changes() ? batch.change(open) : batch.visit(open);
         PinAccount pins = batch.pins;
         UserAnswer.writeHeader(
                 out, pins == null ? 0 : pins.pinnedBytes(), pins == null ? new PinLimits(0, 0) : pins.limits());
         return UserAnswer.HEADER + used;
+    }
+
+    private static String unusableStores(Vfs vfs) throws FsException {
+        try {
+            byte[] settings =
+                    vfs.getxattr(SimpleCredentials.root(), Vfs.ROOT_INO, NameText.encode(FileFacts.ARCHIVE_SETTINGS));
+            return NameText.decode(settings).lines().findFirst().orElse("");
+        } catch (FsException e) {
+            if (e.errno() == Errno.ENODATA) {
+                return "";
+            }
+            throw e;
+        }
     }
 
     private int change(long open) throws FsException {
@@ -184,8 +202,9 @@ final class UserOrders implements TreeWalk.Visitor {
         }
     }
 
-    private static BulkEntry entry(byte[] name, FileFacts facts, boolean changed) {
-        MemorySegment data = MemorySegment.ofArray(facts.encode());
+    private BulkEntry entry(byte[] name, FileFacts facts, boolean changed) {
+        FileFacts shown = unusableStores.isEmpty() ? facts : facts.with(FileFacts.ARCHIVE_SETTINGS, unusableStores);
+        MemorySegment data = MemorySegment.ofArray(shown.encode());
         return new BulkEntry(BulkEntry.Kind.FILE, changed, 0, name, FileStat.NONE, List.of(), data);
     }
 

@@ -27,8 +27,8 @@ import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.OwnFetcher;
-import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.archive.tape.drives.OwnFetcher;
+import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
@@ -355,11 +355,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private static String line(RestorePlan.Listed file) {
-        String what = switch (file.outcome()) {
-            case UNFILLED -> "empty";
-            case DAMAGED -> "unreadable";
-            default -> "restored";
-        };
+        String what =
+                switch (file.outcome()) {
+                    case UNFILLED -> "empty";
+                    case DAMAGED -> "unreadable";
+                    default -> "restored";
+                };
         return what + " '" + file.path() + "': " + file.outcome().text();
     }
 

@@ -3,11 +3,11 @@ package org.scoutfs.app.facts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
 import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.TapeProgress;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 
 /** What is wrong with the drives and cartridges of a tape store. */
 public final class TapeProblems {

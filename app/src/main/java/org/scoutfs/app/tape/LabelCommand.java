@@ -2,7 +2,7 @@ package org.scoutfs.app.tape;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.jobs.LabelJob;
+import org.scoutfs.archive.tape.jobs.LabelJob;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
-import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -22,6 +20,8 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 
@@ -103,10 +103,9 @@ public class TapeStoreStatusTest {
 
     @Test
     void eachFaultIsAProblemAndSoIsNotKnowing() throws Exception {
-        assertThat(served(
-                        TROUBLED,
-                        0,
-                        () -> ArchiveProgress.of(place.toString()).tape().library()))
+        assertThat(served(TROUBLED, 0, () -> ArchiveProgress.of(place.toString())
+                        .tape()
+                        .library()))
                 .isEqualTo(TROUBLED);
         assertThat(served(SOUND, 0, this::problems)).isEmpty();
         assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsArchiveStopped");

@@ -23,7 +23,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;

@@ -1,13 +1,13 @@
 package org.scoutfs.archive.agent;
 
 import java.util.Map;
-import org.scoutfs.archive.jobs.LabelJob;
-import org.scoutfs.archive.jobs.LibraryJobs;
-import org.scoutfs.archive.jobs.RebuildJob;
-import org.scoutfs.archive.jobs.TapeJob;
-import org.scoutfs.archive.repack.CartridgeCheck;
-import org.scoutfs.archive.repack.Losses;
-import org.scoutfs.archive.repack.Repack;
+import org.scoutfs.archive.tape.jobs.LabelJob;
+import org.scoutfs.archive.tape.jobs.LibraryJobs;
+import org.scoutfs.archive.tape.jobs.RebuildJob;
+import org.scoutfs.archive.tape.jobs.TapeJob;
+import org.scoutfs.archive.tape.repack.CartridgeCheck;
+import org.scoutfs.archive.tape.repack.Losses;
+import org.scoutfs.archive.tape.repack.Repack;
 
 /** What commands can ask of the process with the tape drives. */
 public final class JobKinds {

@@ -20,7 +20,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;

@@ -21,7 +21,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.TapeObject;
-import org.scoutfs.archive.tape.CartridgeWriter;
+import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;

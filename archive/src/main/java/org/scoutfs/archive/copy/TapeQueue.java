@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.WallTime;
 

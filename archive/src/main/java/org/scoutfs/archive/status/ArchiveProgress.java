@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.cartridges.UnreadCartridges;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.AgentStatuses;
@@ -14,6 +13,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
-import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.tape.cartridge.Address;
 

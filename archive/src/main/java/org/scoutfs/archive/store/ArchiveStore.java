@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.cartridges.DeadCopies;
-import org.scoutfs.archive.cartridges.TapeData;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.tape.cartridges.DeadCopies;
+import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 

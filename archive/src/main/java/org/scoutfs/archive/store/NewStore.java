@@ -5,10 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
-import org.scoutfs.archive.cartridges.TapeData;
-import org.scoutfs.archive.cartridges.TapePiece;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.tape.cartridge.Address;
 
 /** The objects of a store of version 5, which are on cartridges. Their tables need no drive. All threads. */

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;

@@ -2,7 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import org.scoutfs.archive.cartridges.TapePiece;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.tape.cartridge.Member;
 
 /** Reads the contents of tape stores. */

@@ -5,11 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
-import org.scoutfs.archive.cartridges.TapePiece;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.MemoryStorage;
@@ -31,6 +30,7 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.TestHost;
 

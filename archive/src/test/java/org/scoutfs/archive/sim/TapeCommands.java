@@ -2,12 +2,12 @@ package org.scoutfs.archive.sim;
 
 import java.util.List;
 import org.scoutfs.archive.agent.JobKinds;
-import org.scoutfs.archive.jobs.JobClient;
-import org.scoutfs.archive.jobs.JobReport;
-import org.scoutfs.archive.jobs.JobSite;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.Libraries;
+import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.jobs.JobClient;
+import org.scoutfs.archive.tape.jobs.JobReport;
+import org.scoutfs.archive.tape.jobs.JobSite;
 
 /** The commands of {@code scoutfs tape}. The agent runs their jobs; without one, they do. */
 final class TapeCommands {

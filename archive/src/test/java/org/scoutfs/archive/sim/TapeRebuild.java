@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.rebuild.FromTape;
-import org.scoutfs.archive.rebuild.Rebuild;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.tape.rebuild.FromTape;
+import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.error.FsException;
 
 /**

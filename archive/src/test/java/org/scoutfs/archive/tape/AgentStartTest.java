@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.tape.drives.Attachment;
+import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.tape.sim.SimulatedLibrary;
 import org.scoutfs.tape.sim.Timing;
 

@@ -32,8 +32,6 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.cartridges.CartridgeRecord;
-import org.scoutfs.archive.cartridges.TapeSettings;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.Releaser;
@@ -43,6 +41,10 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.TapeObject;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -131,10 +133,8 @@ public final class TapeFixture {
                 test.run();
                 stopAgents();
                 // a command of a drive outlives its process
-                await(
-                        "the drives end",
-                        () -> cluster.simulation.liveThreads().stream()
-                                .noneMatch(thread -> thread.getName().matches("(archive|tape)-.*")));
+                await("the drives end", () -> cluster.simulation.liveThreads().stream()
+                        .noneMatch(thread -> thread.getName().matches("(archive|tape)-.*")));
                 return true;
             });
         }

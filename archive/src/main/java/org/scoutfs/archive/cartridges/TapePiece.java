@@ -1,8 +1,0 @@
-package org.scoutfs.archive.cartridges;
-
-import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.Place;
-
-/** A member, and the archive that has it. */
-public record TapePiece(Address address, Place archive, Member member) {}

@@ -1,0 +1,174 @@
+package org.scoutfs.archive.tape.cartridges;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.scoutfs.host.WallTime;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Place;
+
+/**
+ * What a store knows of one of its cartridges.
+ *
+ * @param last the last archive that is confirmed and recorded, or the label
+ * @param bytes of all archives
+ * @param errors of reading and writing
+ * @param verifiedSeconds when all of it was last read; 0 if never
+ * @param problem the last one; empty if there was none
+ */
+public record CartridgeRecord(
+        Label label, Place last, long bytes, State state, int errors, long verifiedSeconds, String problem) {
+    private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
+
+    /** From better to worse. */
+    public enum State {
+        OPEN,
+        /** It takes no more archives. */
+        FULL,
+        /** A read has failed. Other copies are preferred, and no file is released by a copy on it. */
+        SUSPECT,
+        /** After a rebuild of the warm place: it was not read to its end, so what it has is not known. */
+        UNSEEN,
+        /** An administrator has given it up: its copies count as damaged. */
+        LOST;
+
+        /** Whether a file may have its only copy on such a cartridge. */
+        public boolean isTrusted() {
+            return compareTo(SUSPECT) < 0;
+        }
+    }
+
+    /** Whether it can be part of the names of objects. */
+    public static boolean isBarcode(String text) {
+        return BARCODE.matcher(text).matches();
+    }
+
+    /** Of a cartridge that was labelled just now. */
+    public static CartridgeRecord of(Label label) {
+        return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "");
+    }
+
+    /** Of those that are in a state. */
+    public static List<String> barcodes(List<CartridgeRecord> records, State state) {
+        return records.stream()
+                .filter(record -> record.state == state)
+                .map(CartridgeRecord::barcode)
+                .toList();
+    }
+
+    public String barcode() {
+        return label.barcode();
+    }
+
+    /** Whether it is known to have no archive. */
+    public boolean isEmpty() {
+        return last.fileNumber() == 0 && state != State.UNSEEN;
+    }
+
+    /** Unchanged for an archive that is not behind the last. */
+    CartridgeRecord appended(Place archive) {
+        long more = archive.blocks() * label.blockBytes();
+        return archive.fileNumber() <= last.fileNumber()
+                ? this
+                : new CartridgeRecord(label, archive, bytes + more, state, errors, verifiedSeconds, problem);
+    }
+
+    /** Never to a better state. */
+    public CartridgeRecord atLeast(State other) {
+        State worse = other.compareTo(state) > 0 ? other : state;
+        return new CartridgeRecord(label, last, bytes, worse, errors, verifiedSeconds, problem);
+    }
+
+    /** Whether a file may have its only copy on it. */
+    public boolean isTrusted() {
+        return state.isTrusted();
+    }
+
+    /** After all of it was read. One that was suspect and is sound stays closed for writing. */
+    public CartridgeRecord verified(long seconds, boolean sound) {
+        State next = sound && state == State.SUSPECT ? State.FULL : state;
+        return new CartridgeRecord(label, last, bytes, next, errors, seconds, problem);
+    }
+
+    /** It is not lost after all. */
+    public CartridgeRecord found() {
+        State next = state == State.LOST ? State.SUSPECT : state;
+        return new CartridgeRecord(label, last, bytes, next, errors, verifiedSeconds, problem);
+    }
+
+    public CartridgeRecord failed(String why) {
+        return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why);
+    }
+
+    /** With an empty line behind each. */
+    public static byte[] encodeAll(List<CartridgeRecord> records) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (CartridgeRecord record : records) {
+            all.writeBytes(record.encode());
+            all.write('\n');
+        }
+        return all.toByteArray();
+    }
+
+    /** Leaves out those that it does not understand. */
+    public static List<CartridgeRecord> decodeAll(byte[] bytes) {
+        List<CartridgeRecord> records = new ArrayList<>();
+        for (String one : new String(bytes, UTF_8).split("(?<=\n)\n", -1)) {
+            try {
+                records.add(decode(one.getBytes(UTF_8)));
+            } catch (IllegalArgumentException e) {
+                // also what is behind the last
+            }
+        }
+        return records;
+    }
+
+    byte[] encode() {
+        return new Fields()
+                .with("store", label.store())
+                .with("barcode", label.barcode())
+                .with("labelling", HexFormat.of().toHexDigits(label.labelling()))
+                .with("block_bytes", label.blockBytes())
+                .with("labelled_seconds", label.labelled().seconds())
+                .with("labelled_nanos", label.labelled().nanos())
+                .with("last_file", last.fileNumber())
+                .with("last_id", HexFormat.of().toHexDigits(last.id()))
+                .with("last_position", last.position())
+                .with("last_blocks", last.blocks())
+                .with("bytes", bytes)
+                .with("state", state.name().toLowerCase(Locale.ROOT))
+                .with("errors", errors)
+                .with("verified", verifiedSeconds)
+                .with("problem", problem)
+                .encode();
+    }
+
+    /** @throws IllegalArgumentException if it is damaged */
+    static CartridgeRecord decode(byte[] bytes) {
+        Fields fields = Fields.decode(bytes);
+        Label label = new Label(
+                fields.text("store"),
+                fields.text("barcode"),
+                HexFormat.fromHexDigitsToLong(fields.text("labelling")),
+                (int) fields.number("block_bytes"),
+                new WallTime(fields.number("labelled_seconds"), (int) fields.number("labelled_nanos")));
+        return new CartridgeRecord(
+                label,
+                new Place(
+                        label.labelling(),
+                        (int) fields.number("last_file"),
+                        HexFormat.fromHexDigitsToLong(fields.text("last_id")),
+                        fields.number("last_position"),
+                        fields.number("last_blocks")),
+                fields.number("bytes"),
+                State.valueOf(fields.text("state").toUpperCase(Locale.ROOT)),
+                (int) fields.number("errors"),
+                fields.number("verified"),
+                fields.text("problem"));
+    }
+}

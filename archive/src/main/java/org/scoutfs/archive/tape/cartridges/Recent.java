@@ -1,0 +1,33 @@
+package org.scoutfs.archive.tape.cartridges;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The values that were used last. All threads. */
+final class Recent<K, V> {
+    private final int limit;
+
+    @GuardedBy("this")
+    private final SequencedMap<K, V> values = new LinkedHashMap<>(16, 0.75f, true);
+
+    Recent(int limit) {
+        this.limit = limit;
+    }
+
+    synchronized @Nullable V get(K key) {
+        return values.get(key);
+    }
+
+    synchronized void put(K key, V value) {
+        values.put(key, value);
+        if (values.size() > limit) {
+            values.pollFirstEntry();
+        }
+    }
+
+    synchronized void clear() {
+        values.clear();
+    }
+}

@@ -1,0 +1,267 @@
+package org.scoutfs.archive.tape.cartridges;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Member;
+
+/**
+ * The control data of one tape store. Only the process that has the drives changes it; others call {@link #forget} to
+ * see that. All threads.
+ */
+public final class TapeData {
+    /** Of the indexes of archives, and so of what the records of files name. */
+    public static final String ARCHIVES = "tape/archives/";
+
+    /** Each takes up to some 15 MB. */
+    private static final int CACHED_INDEXES = 6;
+
+    private final ObjectStorage storage;
+    private final long storeId;
+    private final CartridgeRecords cartridges;
+    private final PieceLists lists;
+    private final Recent<String, Archive> indexes = new Recent<>(CACHED_INDEXES);
+
+    /** A large file is opened again for each slice that is staged, and has a piece in many indexes. */
+    private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
+
+    public TapeData(ObjectStorage storage, long storeId) {
+        this.storage = storage;
+        this.storeId = storeId;
+        this.cartridges = new CartridgeRecords(storage);
+        this.lists = new PieceLists(storage);
+    }
+
+    /** As labels name the store. */
+    public String store() {
+        return HexFormat.of().toHexDigits(storeId);
+    }
+
+    /** Read anew. */
+    public TapeSettings settings() throws IOException {
+        return TapeSettings.read(storage);
+    }
+
+    public CartridgeRecords cartridges() {
+        return cartridges;
+    }
+
+    /** Records an archive that is safe on a cartridge of the store. Can be repeated, and is if it was cut short. */
+    public void record(Label label, Archive archive) throws IOException {
+        String name = Address.of(label, archive.place(), 0).archive();
+        storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
+        indexes.put(name, archive);
+        lists.add(label, archive);
+        cartridges.change(label, record -> record.appended(archive.place()));
+    }
+
+    /** Adds to the lists of pieces what they lack of a recorded archive. */
+    public void recordPieces(Label label, Archive archive) throws IOException {
+        lists.add(label, archive);
+    }
+
+    /** The number of the last tape file that the record or an index names. */
+    public int lastArchive(CartridgeRecord cartridge) throws IOException {
+        return indexed(cartridge.barcode()).stream()
+                .filter(index -> index.labelling() == cartridge.label().labelling())
+                .mapToInt(Address::fileNumber)
+                .reduce(cartridge.last().fileNumber(), Math::max);
+    }
+
+    private List<Address> indexed(String barcode) throws IOException {
+        List<Address> all = new ArrayList<>();
+        storage.forEach(ARCHIVES + barcode + "/", object -> {
+            Address index = Address.parse(object.name().substring(ARCHIVES.length()) + "@0");
+            return index == null || all.add(index);
+        });
+        return all;
+    }
+
+    /** Removes what it has of the labellings of a cartridge that were replaced or retired. Can be repeated. */
+    public void removeFormerArchives(String barcode) throws IOException {
+        CartridgeRecord now = cartridges.get(barcode);
+        for (Address index : indexed(barcode)) {
+            if (now == null
+                    ? cartridges.isRetired(barcode, index.labelling())
+                    : now.label().labelling() != index.labelling()) {
+                remove(index);
+            }
+        }
+    }
+
+    private void remove(Address index) throws IOException {
+        Archive archive = archive(index);
+        Set<String> origins = new TreeSet<>();
+        for (Member member : archive == null ? List.<Member>of() : archive.members()) {
+            if (member.origin() != null) {
+                origins.add(member.origin().archive());
+            }
+        }
+        for (String list : origins) {
+            lists.remove(list, index.archive());
+        }
+        DeadCopies.remove(storage, index);
+        storage.delete(List.of(ARCHIVES + index.archive()));
+    }
+
+    /** When the first archive of a cartridge was recorded, as a Unix time; 0 if that is not known. */
+    long firstWrittenSeconds(Label label) throws IOException {
+        ObjectStorage.Info index = storage.info(ARCHIVES + address(label, 1).archive());
+        return index == null ? 0 : index.modifiedSeconds();
+    }
+
+    private static Address address(Label label, int fileNumber) {
+        return new Address(label.barcode(), label.labelling(), fileNumber, 0);
+    }
+
+    /** Null if its index is missing or damaged. */
+    public @Nullable Archive archive(Label label, int fileNumber) throws IOException {
+        return archive(address(label, fileNumber));
+    }
+
+    /** The archive with an address; null if its index is missing or damaged. */
+    public @Nullable Archive archive(Address address) throws IOException {
+        Archive archive = indexes.get(address.archive());
+        if (archive == null) {
+            try {
+                String text = new String(storage.get(ARCHIVES + address.archive()), US_ASCII);
+                archive = Archive.parse(text, address.labelling(), address.fileNumber());
+            } catch (NoSuchFileException | IllegalArgumentException e) {
+                return null;
+            }
+            indexes.put(address.archive(), archive);
+        }
+        return archive;
+    }
+
+    /** The cartridge with an address; null if it is unknown, or was labelled anew. */
+    public @Nullable CartridgeRecord cartridgeOf(Address address) throws IOException {
+        CartridgeRecord record = cartridges.get(address.barcode());
+        return record != null && record.label().labelling() == address.labelling() ? record : null;
+    }
+
+    /** Where a piece can be read, the best address first: the latest one, unless that is suspect. Reads no index. */
+    public List<Address> locate(Address origin, int piece) throws IOException {
+        List<Address> sound = new ArrayList<>();
+        List<Address> suspect = new ArrayList<>();
+        for (Address address : lists.of(origin, piece).reversed()) {
+            CartridgeRecord cartridge = cartridgeOf(address);
+            if (cartridge != null && cartridge.state() != CartridgeRecord.State.LOST) {
+                (cartridge.state() == CartridgeRecord.State.SUSPECT ? suspect : sound).add(address);
+            }
+        }
+        sound.addAll(suspect);
+        return sound;
+    }
+
+    /** The worst state of the cartridges from which the pieces of a copy would be read. Reads no index. */
+    public CartridgeRecord.State stateOf(Address origin) throws IOException {
+        CartridgeRecord.State worst = CartridgeRecord.State.OPEN;
+        for (int piece = 0; !lists.of(origin, piece).isEmpty(); piece++) {
+            CartridgeRecord.State best = CartridgeRecord.State.LOST;
+            for (Address address : lists.of(origin, piece)) {
+                best = Collections.min(List.of(best, stateAt(address)));
+            }
+            worst = Collections.max(List.of(worst, best));
+        }
+        return worst;
+    }
+
+    private CartridgeRecord.State stateAt(Address address) throws IOException {
+        CartridgeRecord cartridge = cartridgeOf(address);
+        if (cartridge != null) {
+            return cartridge.state();
+        }
+        return cartridges.damaged().contains(address.barcode())
+                ? CartridgeRecord.State.SUSPECT
+                : CartridgeRecord.State.LOST;
+    }
+
+    /** All pieces of a copy, in order; empty if one of them is on no cartridge that the store has. */
+    public List<TapePiece> pieces(Address origin) throws IOException {
+        List<TapePiece> known = large.get(origin);
+        if (known != null && isCurrent(origin, known)) {
+            return known;
+        }
+        List<TapePiece> pieces = new ArrayList<>();
+        while (pieces.isEmpty() || !pieces.getLast().member().isLastPiece()) {
+            TapePiece next = piece(origin, pieces.size());
+            if (next == null) {
+                return List.of();
+            }
+            pieces.add(next);
+        }
+        if (pieces.size() > 1) {
+            large.put(origin, pieces);
+        }
+        return pieces;
+    }
+
+    private boolean isCurrent(Address origin, List<TapePiece> pieces) throws IOException {
+        for (TapePiece piece : pieces) {
+            if (locate(origin, piece.member().piece()).indexOf(piece.address()) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable TapePiece piece(Address origin, int number) throws IOException {
+        for (Address address : locate(origin, number)) {
+            TapePiece piece = pieceAt(address, origin, number);
+            if (piece != null) {
+                return piece;
+            }
+        }
+        return null;
+    }
+
+    /** Null unless the index has that piece of that copy at an address. */
+    public @Nullable TapePiece pieceAt(Address address, Address origin, int number) throws IOException {
+        Archive archive = archive(address);
+        Member member = archive == null ? null : memberAt(archive, address.offset());
+        return archive != null
+                        && member != null
+                        && !member.isVoid()
+                        && member.piece() == number
+                        && origin.equals(Objects.requireNonNullElse(member.origin(), address))
+                ? new TapePiece(address, archive.place(), member)
+                : null;
+    }
+
+    private static @Nullable Member memberAt(Archive archive, long offset) {
+        List<Member> members = archive.members();
+        for (int from = 0, to = members.size(); from < to; ) {
+            int middle = (from + to) >>> 1;
+            if (members.get(middle).offset() == offset) {
+                return members.get(middle);
+            } else if (members.get(middle).offset() < offset) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return null;
+    }
+
+    /** Another process may have changed it. */
+    public void forget() {
+        cartridges.forget();
+        lists.forget();
+        indexes.clear();
+        large.clear();
+    }
+}

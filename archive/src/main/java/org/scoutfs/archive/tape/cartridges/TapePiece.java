@@ -1,0 +1,8 @@
+package org.scoutfs.archive.tape.cartridges;
+
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.Place;
+
+/** A member, and the archive that has it. */
+public record TapePiece(Address address, Place archive, Member member) {}

@@ -1,0 +1,98 @@
+package org.scoutfs.archive.tape.drives;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.library.Library;
+
+/**
+ * What a user has said of the settings of a tape store; null for what was left out.
+ *
+ * @param device a changer or drive of this host
+ */
+public record Attachment(
+        @Nullable String device,
+        @Nullable Long batchBytes,
+        @Nullable Long waitSeconds) {
+    /** For a new store. It finds the library. */
+    public TapeSettings settings(TapeAccess access) throws IOException {
+        return applyTo(new TapeSettings(access.hostName().get(), find(access)));
+    }
+
+    /**
+     * Writes the settings anew, and keeps what was not named. A change of only the batches leaves host and library as
+     * they are, and needs no device: an agent may have them open.
+     *
+     * @return lines for the user
+     */
+    public List<String> attach(ArchiveStore store, TapeAccess access) throws IOException {
+        TapeSettings before = readable(store);
+        TapeSettings after;
+        if (before == null) {
+            after = settings(access);
+        } else if (device == null && (batchBytes != null || waitSeconds != null)) {
+            after = applyTo(before);
+        } else {
+            after = applyTo(before.at(access.hostName().get(), find(access)));
+        }
+        List<String> lines = new ArrayList<>(List.of(store.location() + " " + text(after)));
+        if (!after.equals(before)) {
+            after.write(store.storage());
+            lines.add(
+                    before != null && before.host().equalsIgnoreCase(after.host())
+                            ? "an agent that runs on " + after.host() + " keeps the former settings: restart it"
+                            : "agents that run keep the former settings: restart them on all hosts");
+        }
+        return lines;
+    }
+
+    /** Completes a sentence about a store. */
+    public static String text(TapeSettings settings) {
+        return "uses %s on %s, and writes when %s wait or after %s"
+                .formatted(
+                        ShownText.of(settings.library()),
+                        ShownText.of(settings.host()),
+                        ByteSizes.humanSpaced(settings.limits().batchBytes()),
+                        Amounts.longDuration(settings.waitSeconds()));
+    }
+
+    /** Null if they are missing or damaged. */
+    private static @Nullable TapeSettings readable(ArchiveStore store) throws IOException {
+        try {
+            return store.tape().settings();
+        } catch (IOException e) {
+            if (e.getCause() instanceof NoSuchFileException || e.getCause() instanceof IllegalArgumentException) {
+                store.checkPresent();
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private String find(TapeAccess access) throws IOException {
+        try {
+            return Library.find(access.bus().get(), device);
+        } catch (IOException e) {
+            throw e.getCause() instanceof FsException cause && cause.errno() == Errno.EBUSY
+                    ? new IOException(Reason.of(e) + ". If an archive agent has the devices, stop it first", e)
+                    : e;
+        }
+    }
+
+    private TapeSettings applyTo(TapeSettings settings) {
+        return settings.withBatches(
+                Objects.requireNonNullElse(batchBytes, settings.limits().batchBytes()),
+                Objects.requireNonNullElse(waitSeconds, settings.waitSeconds()));
+    }
+}

@@ -1,0 +1,312 @@
+package org.scoutfs.archive.tape.drives;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.scoutfs.archive.store.FetchedCopies.ORDERS;
+import static org.scoutfs.archive.store.FetchedCopies.PIECES;
+import static org.scoutfs.archive.store.FetchedCopies.RESULTS;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.FetchedCopies;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.library.Library;
+import org.scoutfs.tape.library.Mount;
+
+/**
+ * Serves the orders of {@link FetchedCopies}, in the order of the tape. For the holder of the store's lock; one thread.
+ */
+public final class Fetcher {
+    private static final long MAX_BYTES = 100L << 30;
+
+    /** A piece counts as at least this, which bounds their number. */
+    private static final long MIN_BYTES = 1 << 20;
+
+    private static final int MAX_ORDERS = 100_000;
+    private static final long KEPT_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    /** So long a copy stays even if others wait for room, and so long a failure holds. Commands poll more often. */
+    private static final long SAFE_SECONDS = TimeUnit.HOURS.toSeconds(1);
+
+    /** Between two searches for room. */
+    private static final long ROOM_SECONDS = 60;
+
+    private static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long DIRECTORY_MS = 1000;
+    private static final long BUCKET_MS = 120_000;
+
+    private final ArchiveStore store;
+    private final ObjectStorage storage;
+    private final Libraries libraries;
+    private final HostClock clock;
+    private final BooleanSupplier stop;
+    private final Map<Address, String> refused = new HashMap<>();
+    private @Nullable Loaded loaded;
+    private long sweptSeconds;
+    private long limitBytes;
+    private long roomBytes;
+
+    private record Loaded(Mount mount, CartridgeReader reader, long sinceNanos) {}
+
+    private record Wanted(Address origin, TapePiece piece) {}
+
+    public Fetcher(ArchiveStore store, Libraries libraries, HostClock clock, BooleanSupplier stop) {
+        this.store = store;
+        this.storage = store.storage();
+        this.libraries = libraries;
+        this.clock = clock;
+        this.stop = stop;
+    }
+
+    /** Between two polls. Those of a bucket are billed. */
+    public long pauseMs() {
+        return storage.directory() == null ? BUCKET_MS : DIRECTORY_MS;
+    }
+
+    /** Removes what is old. The first call also removes all failures: their causes may be gone. */
+    public void sweep() throws IOException {
+        sweep(KEPT_SECONDS);
+    }
+
+    /** Returns when each order has its result, or waits for room. */
+    public void poll() throws IOException {
+        long now = clock.wallTime().seconds();
+        Map<Address, Long> orders = new TreeMap<>();
+        storage.forEach(ORDERS, object -> {
+            Address origin = FetchedCopies.originOf(object.name().substring(ORDERS.length()));
+            if (origin != null) {
+                orders.put(origin, now - object.modifiedSeconds());
+            }
+            return orders.size() < MAX_ORDERS;
+        });
+        refused.keySet().retainAll(orders.keySet());
+        if (Math.abs(now - sweptSeconds) >= SAFE_SECONDS) {
+            sweep();
+        }
+        if (!orders.isEmpty()) {
+            try {
+                fetch(plan(orders));
+            } finally {
+                unmount();
+            }
+        }
+    }
+
+    private void sweep(long keptSeconds) throws IOException {
+        long now = clock.wallTime().seconds();
+        Set<String> kept = new HashSet<>();
+        List<String> old = new ArrayList<>();
+        storage.forEach(RESULTS, object -> {
+            long limit = object.bytes() == 0 ? keptSeconds : sweptSeconds == 0 ? Long.MIN_VALUE : SAFE_SECONDS;
+            if (now - object.modifiedSeconds() >= limit) {
+                old.add(object.name());
+            } else if (object.bytes() == 0) {
+                kept.add(object.name().substring(RESULTS.length()));
+            }
+            return true;
+        });
+        // results first: they promise the pieces
+        storage.delete(old);
+        old.forEach(name -> refused.remove(FetchedCopies.originOf(name.substring(RESULTS.length()))));
+        old.clear();
+        long[] used = {0};
+        storage.forEach(PIECES, object -> {
+            String key = object.name().substring(PIECES.length()).replaceFirst("\\.\\d+$", "");
+            if (kept.contains(key) || now - object.modifiedSeconds() < keptSeconds) {
+                used[0] += Math.max(MIN_BYTES, object.bytes());
+            } else {
+                old.add(object.name());
+            }
+            return true;
+        });
+        storage.delete(old);
+        limitBytes = limitBytes(used[0]);
+        roomBytes = limitBytes - used[0];
+        sweptSeconds = now;
+    }
+
+    /** The catalog needs room in the same place. */
+    private long limitBytes(long usedBytes) throws IOException {
+        Path directory = storage.directory();
+        return directory == null
+                ? MAX_BYTES
+                : Math.min(MAX_BYTES, (usedBytes + Files.getFileStore(directory).getUsableSpace()) / 2);
+    }
+
+    /** @param orders with their ages in seconds */
+    private List<Wanted> plan(Map<Address, Long> orders) throws IOException {
+        Library library = libraries.of(store);
+        List<Wanted> plan = new ArrayList<>();
+        Set<String> present;
+        try {
+            present = library.barcodes();
+        } catch (IOException e) {
+            for (Address origin : orders.keySet()) {
+                refuse(origin, "it is on tape, and the library does not answer: " + Reason.of(e));
+            }
+            throw e;
+        }
+        for (Map.Entry<Address, Long> order : orders.entrySet()) {
+            Address origin = order.getKey();
+            List<TapePiece> pieces = store.tape().pieces(origin);
+            List<TapePiece> missing = missing(origin, pieces);
+            List<TapePiece> here = missing.stream()
+                    .filter(piece -> present.contains(piece.address().barcode()))
+                    .toList();
+            if (bytes(here) > roomBytes
+                    && plan.isEmpty()
+                    && clock.wallTime().seconds() - sweptSeconds >= ROOM_SECONDS) {
+                sweep(SAFE_SECONDS);
+            }
+            if (pieces.isEmpty()) {
+                end(origin, "the store lacks its index: see 'scoutfs tape verify'");
+            } else if (missing.isEmpty()) {
+                end(origin, "");
+            } else if (bytes(missing) > roomBytes && bytes(pieces) > limitBytes) {
+                end(
+                        origin,
+                        "it is on tape, and too large to pass through " + store.location()
+                                + ": use 'scoutfs archive restore --drill' with new devices");
+            } else if (here.isEmpty()) {
+                absent(library, origin, missing.getFirst().address().barcode(), order.getValue());
+            } else if (bytes(here) <= roomBytes) {
+                roomBytes -= bytes(here);
+                refused.remove(origin);
+                storage.delete(List.of(RESULTS + FetchedCopies.key(origin)));
+                here.forEach(piece -> plan.add(new Wanted(origin, piece)));
+            }
+        }
+        plan.sort(Comparator.comparing(wanted -> wanted.piece.address()));
+        return plan;
+    }
+
+    private List<TapePiece> missing(Address origin, List<TapePiece> pieces) throws IOException {
+        List<TapePiece> missing = new ArrayList<>();
+        for (TapePiece piece : pieces) {
+            if (storage.info(FetchedCopies.nameOf(origin, piece.member().piece())) == null) {
+                missing.add(piece);
+            }
+        }
+        return missing;
+    }
+
+    private static long bytes(List<TapePiece> pieces) {
+        return pieces.stream()
+                .mapToLong(piece -> Math.max(MIN_BYTES, piece.member().storedBytes()))
+                .sum();
+    }
+
+    /** The command fails at once. The order stays for a while, so the cartridge is asked for, and read if it comes. */
+    private void absent(Library library, Address origin, String barcode, long ageSeconds) throws IOException {
+        library.want(barcode);
+        refuse(origin, "it is on the cartridge " + barcode + ", which is not in the library: try again when it is");
+        if (ageSeconds >= SAFE_SECONDS) {
+            storage.delete(List.of(RESULTS + FetchedCopies.key(origin), ORDERS + FetchedCopies.key(origin)));
+        }
+    }
+
+    /** The order stays. */
+    private void refuse(Address origin, String why) throws IOException {
+        if (!why.equals(refused.put(origin, why))) {
+            result(origin, why);
+        }
+    }
+
+    private void result(Address origin, String failure) throws IOException {
+        storage.put(RESULTS + FetchedCopies.key(origin), failure.getBytes(UTF_8));
+    }
+
+    private void end(Address origin, String failure) throws IOException {
+        result(origin, failure);
+        storage.delete(List.of(ORDERS + FetchedCopies.key(origin)));
+    }
+
+    /** A file with pieces on other cartridges gets its result from a later poll. */
+    private void fetch(List<Wanted> plan) throws IOException {
+        MemorySegment buffer = MemorySegment.ofArray(new byte[plan.isEmpty() ? 0 : ArchiveStore.PART_BYTES]);
+        Set<Address> failed = new HashSet<>();
+        for (Wanted wanted : plan) {
+            if (stop.getAsBoolean()) {
+                return;
+            }
+            Member member = wanted.piece.member();
+            try {
+                if (!failed.contains(wanted.origin)) {
+                    fetch(wanted, buffer);
+                    if (member.piece() == 0 && member.isLastPiece()) {
+                        end(wanted.origin, "");
+                    }
+                }
+            } catch (IOException e) {
+                if (stop.getAsBoolean()) {
+                    return;
+                }
+                if (!(e instanceof DamagedObjectException)) {
+                    unmount();
+                }
+                failed.add(wanted.origin);
+                end(
+                        wanted.origin,
+                        "it could not be read from tape, and is tried again in an hour or two: " + Reason.of(e));
+            }
+        }
+    }
+
+    private void fetch(Wanted wanted, MemorySegment buffer) throws IOException {
+        Member member = wanted.piece.member();
+        CartridgeReader reader = reader(wanted.piece.address());
+        try (ObjectStorage.Upload upload =
+                storage.create(FetchedCopies.nameOf(wanted.origin, member.piece()), member.storedBytes())) {
+            for (Member.Part part : member.parts()) {
+                reader.read(wanted.piece, part, buffer);
+                upload.write(buffer.asSlice(0, member.bytesOf(part)).asByteBuffer());
+            }
+            upload.finish();
+        }
+    }
+
+    private CartridgeReader reader(Address address) throws IOException {
+        Loaded in = loaded;
+        if (in == null
+                || !in.mount.barcode().equals(address.barcode())
+                || clock.nanoTime() - in.sinceNanos >= TURN_NANOS && in.mount.othersWaitNanos() >= TURN_NANOS) {
+            unmount();
+            CartridgeRecord record = store.tape().cartridgeOf(address);
+            if (record == null) {
+                throw new IOException("the cartridge " + address.barcode() + " was repacked meanwhile");
+            }
+            Mount mount = libraries.of(store).mount(address.barcode(), stop);
+            in = new Loaded(mount, new CartridgeReader(store, mount, record.label(), true), clock.nanoTime());
+            loaded = in;
+        }
+        return in.reader;
+    }
+
+    private void unmount() {
+        Loaded in = loaded;
+        loaded = null;
+        if (in != null) {
+            in.mount.close();
+        }
+    }
+}

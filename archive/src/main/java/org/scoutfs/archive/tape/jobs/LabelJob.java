@@ -1,0 +1,180 @@
+package org.scoutfs.archive.tape.jobs;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.error.Reason;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.cartridge.Cartridge;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.RefusedException;
+import org.scoutfs.tape.device.TapeException;
+import org.scoutfs.tape.library.AbsentException;
+import org.scoutfs.tape.library.Library;
+import org.scoutfs.tape.library.Mount;
+
+/**
+ * {@code scoutfs tape label}. Its arguments are barcodes, or {@code --blank} and a number. It writes only on a
+ * cartridge that the drive shows to be blank.
+ */
+public final class LabelJob {
+    public static final String KIND = "label";
+    public static final String BLANK = "--blank";
+
+    private final JobContext job;
+    private final TapeData data;
+    private final Library library;
+
+    /** This cartridge cannot be labelled; the next may. */
+    private static final class UnfitException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnfitException(String message) {
+            super(message);
+        }
+    }
+
+    private LabelJob(JobContext job) throws IOException {
+        this.job = job;
+        this.data = job.store().tape();
+        this.library = job.library();
+    }
+
+    public static void run(JobContext job) throws IOException {
+        List<String> arguments = job.arguments();
+        if (arguments.size() == 2 && arguments.getFirst().equals(BLANK)) {
+            new LabelJob(job).labelBlank(Integer.parseInt(arguments.getLast()));
+        } else {
+            new LabelJob(job).labelNamed(arguments);
+        }
+    }
+
+    private void labelNamed(List<String> typed) throws IOException {
+        if (!library.hasRobot() && typed.size() != 1) {
+            throw new IOException("this drive has no robot: name one barcode, for the cartridge that is in it");
+        }
+        for (String barcode : Barcodes.resolve(job, typed)) {
+            job.requireGoingOn();
+            try {
+                labelNamed(barcode);
+            } catch (UnfitException | RefusedException | AbsentException | TapeException | BadArgumentException e) {
+                job.problem(barcode + " is not labelled", e);
+            }
+        }
+    }
+
+    private void labelNamed(String barcode) throws IOException {
+        ArchiveStore other = Barcodes.otherOwner(job, barcode);
+        if (other != null) {
+            throw new BadArgumentException("it belongs to the store " + other.location());
+        }
+        if (library.hasRobot()) {
+            Barcodes.requireKnown(job, barcode);
+        }
+        CartridgeRecord record = data.cartridges().get(barcode);
+        if (library.hasRobot() && record != null && !record.isEmpty() && record.state() != State.LOST) {
+            job.print(barcode + " is labelled already");
+        } else {
+            label(barcode);
+        }
+    }
+
+    private void labelBlank(int wanted) throws IOException {
+        if (!library.hasRobot()) {
+            throw new IOException("this drive has no robot that reads barcodes: name the cartridge that is in it");
+        }
+        int done = 0;
+        for (Iterator<String> next = library.inventory().iterator(); done < wanted && next.hasNext(); ) {
+            job.requireGoingOn();
+            String barcode = next.next();
+            if (CartridgeRecord.isBarcode(barcode)
+                    && !Barcodes.knows(job.store(), barcode)
+                    && Barcodes.otherOwner(job, barcode) == null) {
+                try {
+                    label(barcode);
+                    done++;
+                } catch (UnfitException | RefusedException | AbsentException | TapeException e) {
+                    job.print(barcode + " is skipped: " + Reason.of(e));
+                }
+            }
+        }
+        if (done < wanted) {
+            throw new IOException(done + " of " + wanted + " are labelled, and the library has no other blank"
+                    + " cartridge: put more in, and run 'scoutfs tape import'");
+        }
+    }
+
+    private void label(String barcode) throws IOException {
+        job.progress("loading " + barcode);
+        try (Mount mount =
+                library.hasRobot() ? library.mount(barcode, job::isStopped) : library.mountInserted(job::isStopped)) {
+            job.progress("labelling " + barcode);
+            try {
+                Cartridge own = ownOrBlank(mount);
+                job.print(barcode + (own == null ? write(mount, barcode) : recognize(own, barcode)));
+            } catch (TapeException e) {
+                mount.failed(e);
+                throw e;
+            }
+        }
+    }
+
+    /** Null if it is blank. */
+    private @Nullable Cartridge ownOrBlank(Mount mount) throws IOException {
+        try {
+            return Cartridge.open(mount.drive(), data.store());
+        } catch (RefusedException e) {
+            if (e.reason() == RefusedException.Reason.BLANK || e.reason() == RefusedException.Reason.TORN_LABEL) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private String write(Mount mount, String barcode) throws IOException {
+        CartridgeRecord record = data.cartridges().get(barcode);
+        // Without a robot, the cartridge of the record may stand on a shelf.
+        // The indexes of a lost one are what repack needs to make its copies anew.
+        if (record != null
+                ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
+                : Barcodes.hasTraces(job, barcode)) {
+            throw new UnfitException("this cartridge is blank, but the store has one with that barcode: take another"
+                    + " barcode, or give the former cartridge up with 'scoutfs tape lose' and 'repack'");
+        }
+        int blockBytes = job.libraries().settings(job.store()).blockBytes();
+        Label label = Label.create(job.host(), data.store(), barcode, blockBytes);
+        Cartridge.label(mount.drive(), label);
+        data.cartridges().put(CartridgeRecord.of(label));
+        return " is labelled";
+    }
+
+    /** A job that was killed between label and record has left a label and nothing behind it. */
+    private String recognize(Cartridge cartridge, String barcode) throws IOException {
+        Label label = cartridge.label();
+        if (!label.barcode().equals(barcode)) {
+            throw new UnfitException("it is labelled already, as " + ShownText.of(label.barcode()));
+        }
+        CartridgeRecord record = data.cartridges().get(barcode);
+        if (record != null && record.label().equals(label)) {
+            if (record.state() == State.LOST) {
+                throw new UnfitException("it was given up as lost, and is not blank: take another");
+            }
+            return " is labelled already";
+        }
+        if (!cartridge.isEmpty()) {
+            throw new UnfitException(
+                    "it has archives of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
+        }
+        if (record != null ? !record.isEmpty() : Barcodes.hasTraces(job, barcode)) {
+            throw new UnfitException("the store has archives on another cartridge with that barcode; if that is gone,"
+                    + " give it up with 'scoutfs tape lose' and 'repack'");
+        }
+        data.cartridges().put(CartridgeRecord.of(label));
+        return " had its label, and is now recorded";
+    }
+}

@@ -1,0 +1,44 @@
+package org.scoutfs.archive.tape.jobs;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.WarmPlace;
+import org.scoutfs.error.FsException;
+
+/** Adds cartridges that the rebuild of a store has not seen. */
+public final class RebuildJob implements Rebuild.Watch {
+    public static final String KIND = "rebuild";
+
+    private final JobContext job;
+
+    private RebuildJob(JobContext job) {
+        this.job = job;
+    }
+
+    public static void run(JobContext job) throws FsException, IOException, InterruptedException {
+        TapeSettings settings = job.libraries().settings(job.store());
+        // cartridges may have been inserted a moment ago
+        Set<String> _ = job.library().inventory();
+        Rebuild rebuild = new Rebuild(job.library(), job.host(), new RebuildJob(job));
+        rebuild.passOver(job.stores());
+        rebuild.run(List.of(WarmPlace.of(job.store())), settings.host(), settings.library());
+    }
+
+    @Override
+    public void line(String text) {
+        job.print(text);
+    }
+
+    @Override
+    public void progress(String text) {
+        job.progress(text);
+    }
+
+    @Override
+    public boolean isStopped() {
+        return job.isStopped();
+    }
+}

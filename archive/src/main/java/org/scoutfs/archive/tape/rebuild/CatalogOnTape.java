@@ -1,0 +1,194 @@
+package org.scoutfs.archive.tape.rebuild;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.CartridgeWriter;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.WallTime;
+import org.scoutfs.tape.cartridge.Contents;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.Transfer;
+
+/** Writes copies of a store's catalog to its cartridges. For the process that has the drives; keeps nothing itself. */
+public final class CatalogOnTape {
+    private final ArchiveStore store;
+    private final ObjectStorage storage;
+    private final Host host;
+
+    /**
+     * The last copy that was written.
+     *
+     * @param writtenSeconds Unix time
+     * @param seq of its state, as {@code stateSeconds}
+     */
+    public record Copy(long writtenSeconds, long seq, long stateSeconds) {
+        /** Also for a state that a merge has made of the same moment. */
+        public boolean isOf(CatalogState state) {
+            return seq == state.seq() && stateSeconds == state.unixSeconds();
+        }
+    }
+
+    /** The warm place does not give the catalog. The writer is sound, and files can follow. */
+    public static final class SourceException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        SourceException(IOException cause) {
+            super("its catalog cannot be read: " + Reason.of(cause), cause);
+        }
+    }
+
+    public CatalogOnTape(ArchiveStore store, Host host) {
+        this.store = store;
+        this.storage = store.storage();
+        this.host = host;
+    }
+
+    /** Null if there is none, or its cartridge is suspect, lost or erased. */
+    public @Nullable Copy last() throws IOException {
+        CopyNote note = CopyNote.read(storage, CopyNote.LATEST);
+        CartridgeRecord on = note == null ? null : store.tape().cartridges().get(note.barcode());
+        return note != null && on != null && note.isOn(on.label()) && on.state().compareTo(State.SUSPECT) < 0
+                ? new Copy(note.stamp(), note.seq(), note.stateSeconds())
+                : null;
+    }
+
+    /** Whether a cartridge has got a copy. */
+    public boolean isOn(Label label) throws IOException {
+        return noteOf(label) != null;
+    }
+
+    private @Nullable CopyNote noteOf(Label label) throws IOException {
+        CopyNote note = CopyNote.read(storage, CopyNote.nameOf(label));
+        return note != null && note.isOn(label) ? note : null;
+    }
+
+    /**
+     * Gives the writer's cartridge the latest state, and those of its segments that it lacks: afterwards no other
+     * cartridge is needed for the catalog, unless that is larger than a cartridge. Confirms all that the writer has.
+     *
+     * @param stop when true, it fails at the next segment, with a {@link SourceException}
+     * @return false if the store has no catalog
+     * @throws SourceException also if segments were pruned meanwhile; the next call takes a later state
+     */
+    public boolean write(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        Catalog catalog = new Catalog(storage, host.clock(), host.random()::nextLong);
+        if (catalog.latest() == null) {
+            return false;
+        }
+        // a cartridge that ends within a copy is followed by one that gets all of it
+        if (!write(writer, catalog, stop, false)) {
+            write(writer, catalog, stop, true);
+        }
+        return true;
+    }
+
+    private boolean write(CartridgeWriter writer, Catalog catalog, BooleanSupplier stop, boolean maySpan)
+            throws IOException {
+        StateObjects state = latest(catalog);
+        Label first = writer.cartridge();
+        CopyNote before = noteOf(first);
+        WallTime now = host.clock().wallTime();
+        long stamp = reserveStamp(now.seconds());
+        for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
+            if (stop.getAsBoolean()) {
+                throw new SourceException(new InterruptedIOException("the process is ending"));
+            }
+            if (before == null || !before.segments().contains(segment.getKey())) {
+                ObjectContents contents = new ObjectContents(storage, segment.getKey(), segment.getValue());
+                add(writer, contents.describe(CopyFile.ofSegment(segment.getKey()), now), contents);
+            }
+            if (!maySpan && !writer.cartridge().equals(first)) {
+                return false;
+            }
+        }
+        String directory = CopyFile.directory(stamp, host.random().nextLong());
+        for (CopyFile file : CopyFile.values()) {
+            ObjectContents contents = new ObjectContents(storage, file.in(directory), contents(file, state));
+            add(writer, contents.describe(file.in(directory), now), contents);
+        }
+        Label last = writer.cartridge();
+        if (!maySpan && !last.equals(first)) {
+            return false;
+        }
+        writer.confirm();
+        Set<String> segments = last.equals(first) ? state.segments().keySet() : Set.of();
+        CatalogState of = state.state();
+        CopyNote note = new CopyNote(stamp, of.seq(), of.unixSeconds(), last.barcode(), last.labelling(), segments);
+        note.write(storage, CopyNote.nameOf(last));
+        note.write(storage, CopyNote.LATEST);
+        return true;
+    }
+
+    /**
+     * A copy may reach the tape and never get its note. If the clock was ahead then, a rebuild would take it for newer
+     * than all that follow.
+     */
+    private long reserveStamp(long nowSeconds) throws IOException {
+        long stamp = nowSeconds;
+        for (String name : List.of(CopyNote.LATEST, CopyNote.BEGUN)) {
+            CopyNote previous = CopyNote.read(storage, name);
+            stamp = Math.max(stamp, previous == null ? 0 : previous.stamp() + 1);
+        }
+        CopyNote.ofStamp(stamp).write(storage, CopyNote.BEGUN);
+        return stamp;
+    }
+
+    private StateObjects latest(Catalog catalog) throws SourceException {
+        try {
+            CatalogState state = catalog.latest();
+            if (state == null) {
+                throw new IOException("its states have vanished");
+            }
+            StateObjects objects = StateObjects.read(storage, state);
+            // before the tape moves, since this is tried again and again
+            for (Map.Entry<String, Long> segment : objects.segments().entrySet()) {
+                ObjectStorage.Info found = storage.info(segment.getKey());
+                if (found == null || found.bytes() != segment.getValue()) {
+                    throw new IOException(segment.getKey() + " is missing or damaged: see 'scoutfs archive verify'");
+                }
+            }
+            return objects;
+        } catch (IOException e) {
+            throw new SourceException(e);
+        }
+    }
+
+    private byte[] contents(CopyFile file, StateObjects state) throws SourceException {
+        try {
+            return switch (file) {
+                case STORE -> storage.get(NewStore.MARK);
+                case HISTORY -> storage.info(StoreHistory.NAME) == null ? new byte[0] : storage.get(StoreHistory.NAME);
+                case SETTINGS -> storage.get(TapeSettings.NAME);
+                case CARTRIDGES ->
+                    CartridgeRecord.encodeAll(store.tape().cartridges().all());
+                case STATE -> state.text();
+            };
+        } catch (IOException e) {
+            throw new SourceException(e);
+        }
+    }
+
+    private static void add(CartridgeWriter writer, SourceFile file, Contents contents) throws IOException {
+        Transfer transfer = new Transfer(file, contents);
+        if (!writer.add(transfer)) {
+            throw new SourceException(transfer.failure().orElseThrow());
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package org.scoutfs.archive.tape.rebuild;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.cartridge.Address;
+
+/** Gives a warm place that no agent has used yet the newest states that can be read from its cartridges. */
+final class CatalogRecovery {
+    /** Each costs a seek. As many as a restore searches for earlier files. */
+    private static final int MAX_COPIES = 1000;
+
+    private final ObjectStorage storage;
+    private final CatalogMembers members;
+    private final Catalog catalog;
+    private final Rebuild.Watch watch;
+
+    CatalogRecovery(ObjectStorage storage, CatalogMembers members, HostClock clock, Rebuild.Watch watch) {
+        this.storage = storage;
+        this.members = members;
+        this.catalog = new Catalog(storage, clock);
+        this.watch = watch;
+    }
+
+    /** @return the newest copy, even if segments of its state are missing; null if there is none */
+    @Nullable
+    CatalogCopy run() throws FsException, IOException {
+        List<CatalogCopy> copies = List.of();
+        for (String below = "~"; below != null; ) {
+            String oldest = fetchCopies(below);
+            copies = line();
+            fetchSegments(copies);
+            below = install(copies) ? null : oldest;
+        }
+        return copies.isEmpty() ? null : copies.getFirst();
+    }
+
+    /** Of the newest ones before a directory. @return the oldest of these; null if there is none */
+    private @Nullable String fetchCopies(String below) throws IOException {
+        TreeMap<String, Map<Address, String>> newest = new TreeMap<>();
+        members.forEachPresent((origin, name) -> {
+            String directory = CopyFile.directoryOf(name);
+            if (directory != null && directory.compareTo(below) < 0) {
+                newest.computeIfAbsent(directory, _ -> new HashMap<>()).put(origin, CatalogCopy.FOLDER + name);
+                if (newest.size() > MAX_COPIES) {
+                    newest.pollFirstEntry();
+                }
+            }
+        });
+        TreeMap<Address, String> objects = new TreeMap<>();
+        newest.values().forEach(objects::putAll);
+        members.fetch(objects);
+        return newest.isEmpty() ? null : newest.firstKey();
+    }
+
+    /** The newest copy that was read, and those that led to it. */
+    private List<CatalogCopy> line() throws IOException {
+        List<CatalogCopy> line = new ArrayList<>();
+        for (String directory : CatalogCopy.directories(storage)) {
+            CatalogCopy copy = CatalogCopy.read(storage, directory);
+            if (copy != null && (line.isEmpty() || line.getLast().follows(copy))) {
+                line.add(copy);
+            }
+        }
+        return line;
+    }
+
+    private void fetchSegments(List<CatalogCopy> copies) throws IOException {
+        Map<String, String> named = new HashMap<>();
+        for (CatalogCopy copy : copies) {
+            copy.objects().segments().keySet().forEach(segment -> named.put(CopyFile.ofSegment(segment), segment));
+        }
+        SortedMap<Address, String> objects = new TreeMap<>();
+        members.forEachPresent((origin, name) -> {
+            String segment = named.get(name);
+            if (segment != null) {
+                objects.put(origin, segment);
+            }
+        });
+        members.fetch(objects);
+    }
+
+    /** @return whether the store has a state now */
+    private boolean install(List<CatalogCopy> copies) throws FsException, IOException {
+        Set<CatalogState> others = new HashSet<>(catalog.states());
+        Set<String> present = new HashSet<>();
+        for (CatalogCopy copy : copies) {
+            if (hasSegments(copy, present) && !others.remove(copy.state())) {
+                copy.objects().write(storage);
+            }
+        }
+        StateObjects.delete(storage, List.copyOf(others));
+        watch.progress("catalog: checking");
+        StateObjects.delete(storage, catalog.verify(watch::line));
+        return catalog.latest() != null;
+    }
+
+    private boolean hasSegments(CatalogCopy copy, Set<String> present) throws IOException {
+        for (String segment : copy.objects().segments().keySet()) {
+            if (!present.contains(segment) && storage.info(segment) == null) {
+                return false;
+            }
+            present.add(segment);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,156 @@
+package org.scoutfs.archive.tape.rebuild;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.PlaceInUseException;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Label;
+
+/** A place that is, or is to become, the warm place of a tape store. */
+public final class WarmPlace {
+    /** Written first, and the mark last: it has the store's id. */
+    private static final String BEGUN = "tape/rebuild/store";
+
+    final ObjectStorage storage;
+    final TapeData data;
+    private final long id;
+
+    private WarmPlace(ObjectStorage storage, long id, TapeData data) {
+        this.storage = storage;
+        this.id = id;
+        this.data = data;
+    }
+
+    /** Of a store that is open in this process. */
+    public static WarmPlace of(ArchiveStore store) {
+        return new WarmPlace(store.storage(), store.id(), store.tape());
+    }
+
+    /**
+     * Writes nothing.
+     *
+     * @return null if it is empty
+     * @throws PlaceInUseException unless it is that, a tape store, or a rebuild that was cut short
+     */
+    public static @Nullable WarmPlace find(ObjectStorage storage) throws IOException {
+        Path directory = storage.directory();
+        if (directory != null && !Files.exists(directory)) {
+            return null;
+        }
+        if (storage.info(NewStore.MARK) != null) {
+            ArchiveStore store = ArchiveStore.openControl(storage, 0);
+            if (!store.isTape()) {
+                throw new PlaceInUseException(storage.location() + " is an archive store, and not one on tape");
+            }
+            return of(store);
+        }
+        if (storage.info(BEGUN) == null) {
+            NewStore.requireEmpty(storage);
+            return null;
+        }
+        String id = new String(storage.get(BEGUN), US_ASCII).strip();
+        if (!isId(id)) {
+            throw new PlaceInUseException(storage.location() + "/" + BEGUN + " is damaged: take an empty place");
+        }
+        long number = HexFormat.fromHexDigitsToLong(id);
+        return new WarmPlace(storage, number, new TapeData(storage, number));
+    }
+
+    /** Whether a text is the id of a store, as labels have it. */
+    static boolean isId(String text) {
+        return text.matches("[0-9a-f]{16}");
+    }
+
+    /** Reserves an empty place for a store. */
+    public static WarmPlace begin(ObjectStorage storage, String id) throws IOException {
+        NewStore.requireEmpty(storage);
+        NewStore.prepare(storage);
+        storage.put(BEGUN, (id + "\n").getBytes(US_ASCII));
+        return Objects.requireNonNull(find(storage));
+    }
+
+    /** As labels name the store. */
+    public String id() {
+        return data.store();
+    }
+
+    public ObjectStorage storage() {
+        return storage;
+    }
+
+    /** Whether an agent or a restore has gone on from its catalog, which then stays as it is. */
+    boolean isInUse() throws IOException {
+        return storage.info(NewStore.MARK) != null && !StoreHistory.isRebuilt(storage);
+    }
+
+    /** Makes it a store, of the newest copy of the catalog and for the drives of this host. */
+    void complete(CatalogCopy copy, @Nullable CatalogState latest, String host, String library) throws IOException {
+        byte[] mark = copy.get(storage, CopyFile.STORE);
+        NewStore.requireTapeMark(mark, id, "the copy of the mark on the cartridges of " + id());
+        TapeSettings then = settings(copy, host, library);
+        new TapeSettings(host, library, then.limits(), then.waitSeconds(), then.blockBytes(), Set.of()).write(storage);
+        for (CartridgeRecord listed : CartridgeRecord.decodeAll(copy.get(storage, CopyFile.CARTRIDGES))) {
+            take(listed);
+        }
+        // it names no cartridge, so the next agent writes a copy; but one that is newer whatever its clock says
+        CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
+        int next = latest == null ? 0 : latest.number() + 1;
+        List<Integer> begins =
+                copy.begins().stream().filter(begin -> begin < next).toList();
+        new StoreHistory(StoreHistory.REBUILT, "none", begins, StorePosition.START).write(storage);
+        storage.put(NewStore.MARK, mark);
+    }
+
+    private TapeSettings settings(CatalogCopy copy, String host, String library) throws IOException {
+        try {
+            return TapeSettings.decode(copy.get(storage, CopyFile.SETTINGS));
+        } catch (IllegalArgumentException e) {
+            return new TapeSettings(host, library);
+        }
+    }
+
+    /** What the lost place knew of a cartridge. One that it had given up may have the only copies now. */
+    private void take(CartridgeRecord listed) throws IOException {
+        CartridgeRecord found = data.cartridges().get(listed.barcode());
+        if (found == null) {
+            State state = listed.state() == State.LOST ? State.LOST : State.UNSEEN;
+            data.cartridges().put(CartridgeRecord.of(listed.label()).atLeast(state));
+        } else if (found.label().equals(listed.label()) && found.state().compareTo(State.SUSPECT) < 0) {
+            if (found.last().fileNumber() < listed.last().fileNumber()) {
+                String why = "it ends before tape file " + listed.last().fileNumber();
+                data.cartridges().put(found.failed(why).atLeast(State.SUSPECT));
+            } else if (listed.state().compareTo(found.state()) > 0) {
+                boolean bad = listed.state() == State.SUSPECT || listed.state() == State.LOST;
+                data.cartridges().put(found.atLeast(bad ? State.SUSPECT : State.FULL));
+            }
+        }
+    }
+
+    /** Notes the cartridge on which a large file begins, if nothing else has named it. */
+    void noteOrigin(Address origin, Label like) throws IOException {
+        if (CartridgeRecord.isBarcode(origin.barcode())
+                && data.cartridges().get(origin.barcode()) == null
+                && data.locate(origin, 0).isEmpty()) {
+            Label label = new Label(id(), origin.barcode(), origin.labelling(), like.blockBytes(), like.labelled());
+            data.cartridges().put(CartridgeRecord.of(label).atLeast(State.UNSEEN));
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package org.scoutfs.archive.tape.repack;
+
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Reason;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Cartridge;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Place;
+import org.scoutfs.tape.cartridge.TapeFile;
+import org.scoutfs.tape.device.TapeException;
+import org.scoutfs.tape.library.Mount;
+
+/**
+ * Reads tape files, records the archives that the store lacks, and makes the cartridge suspect at damage. One thread.
+ */
+final class CartridgeScan {
+    /** In a row, of the drive. */
+    private static final int MAX_FAILURES = 3;
+
+    private final JobContext job;
+    private final TapeData data;
+    private final CartridgeTurns turns;
+    private final Label label;
+    private final Consumer<String> report;
+
+    /** Tape files that are as the store has them. */
+    private final BitSet sound = new BitSet();
+
+    private Place last;
+    private int next;
+    private long bytes;
+    private int recorded;
+    private int problems;
+
+    /** Leaves {@link Cartridge#scan}; with a cause if the warm place has failed. */
+    private static final class Break extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Break(@Nullable IOException cause) {
+            super(cause);
+        }
+    }
+
+    /**
+     * @param after it begins behind this archive
+     * @param report gets a line for each damage
+     */
+    CartridgeScan(JobContext job, CartridgeTurns turns, Place after, Consumer<String> report) {
+        this.report = report;
+        this.job = job;
+        this.data = job.store().tape();
+        this.turns = turns;
+        this.label = turns.label();
+        this.last = after;
+        this.next = after.fileNumber() + 1;
+    }
+
+    /** @throws IOException if the drive or the warm place fails, which says nothing about the cartridge */
+    void run() throws IOException {
+        for (int failures = 0; ; turns.close()) {
+            job.requireGoingOn();
+            Mount mount = turns.mount();
+            int first = next;
+            Cartridges.record(job, label);
+            try {
+                open(mount).scan(last, this::visit);
+                return;
+            } catch (Break e) {
+                if (e.getCause() instanceof IOException cause) {
+                    throw cause;
+                }
+            } catch (IOException e) {
+                mount.failed(e);
+                if (CartridgeReader.isDamage(e)) {
+                    damaged(Reason.of(e));
+                    return;
+                }
+                failures = next > first ? 1 : failures + 1;
+                if (failures == MAX_FAILURES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Cartridge open(Mount mount) throws IOException {
+        try {
+            return Cartridge.open(mount.drive(), label.store());
+        } catch (TapeException e) {
+            if (!CartridgeReader.isDamage(e)) {
+                throw e;
+            }
+            mount.failed(e);
+            damaged("its label: " + Reason.of(e));
+            return Cartridge.assume(mount.drive(), label);
+        }
+    }
+
+    private void visit(TapeFile file) {
+        try {
+            // After a failure of the drive, damaged files come again.
+            if (file.number() >= next) {
+                judge(file);
+                next = file.number() + 1;
+            }
+        } catch (IOException e) {
+            throw new Break(e);
+        }
+        Archive archive = file.archive();
+        if (archive != null && sound.get(file.number())) {
+            last = archive.place();
+        }
+        // It goes on only behind an archive whose header can be found again.
+        if (job.isStopped() || last.fileNumber() == file.number() && turns.isOver()) {
+            throw new Break(null);
+        }
+    }
+
+    private void judge(TapeFile file) throws IOException {
+        CartridgeRecord record = Cartridges.record(job, label);
+        Archive found = file.archive();
+        Archive known = data.archive(label, file.number());
+        boolean behind = file.number() > record.last().fileNumber();
+        if (file.state() == TapeFile.State.TORN && known == null && behind) {
+            return;
+        }
+        String problem = file.problem();
+        if (found != null && known != null && !isSame(found, known)) {
+            problem = "it has another archive than the store has recorded";
+        } else if (found != null) {
+            boolean misplaced = known != null && problem.isEmpty() && isMisplaced(known.place(), found.place());
+            if (known == null || behind || misplaced) {
+                recorded += known == null || misplaced ? 1 : 0;
+                data.record(label, known == null || misplaced ? found : known);
+            } else {
+                data.recordPieces(label, known);
+            }
+            bytes += found.place().blocks() * label.blockBytes();
+        }
+        if (problem.isEmpty()) {
+            sound.set(file.number());
+        } else {
+            damaged("tape file " + file.number() + ": " + problem);
+        }
+        job.progress(label.barcode() + ": read " + ByteSizes.humanSpaced(bytes) + ", tape file " + file.number()
+                + " of " + Math.max(file.number(), record.last().fileNumber()));
+    }
+
+    private static boolean isSame(Archive one, Archive other) {
+        return one.place().id() == other.place().id() && one.members().equals(other.members());
+    }
+
+    /** No checksum covers the line with position and length. */
+    private static boolean isMisplaced(Place known, Place found) {
+        return known.blocks() != found.blocks()
+                || found.position() != Place.UNKNOWN && known.position() != found.position();
+    }
+
+    void damaged(String why) throws IOException {
+        problems++;
+        report.accept("cartridge " + label.barcode() + ": " + why);
+        data.cartridges().change(label, record -> record.failed(why).atLeast(CartridgeRecord.State.SUSPECT));
+    }
+
+    boolean isSound(int fileNumber) {
+        return sound.get(fileNumber);
+    }
+
+    /** The first tape file that it has not met. */
+    int end() {
+        return next;
+    }
+
+    boolean hasProblems() {
+        return problems > 0;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** How many indexes the store lacked. */
+    int recorded() {
+        return recorded;
+    }
+}

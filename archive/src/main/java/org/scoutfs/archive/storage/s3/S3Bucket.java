@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.RetriedRequests;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -22,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  *
  * @param client sends each request once
  */
-record S3Bucket(S3Client client, S3Name name, S3Settings settings, S3Requests requests) {
+record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedRequests requests) {
     /**
      * In the metadata of objects that one request wrote: not all servers have checksums of their own in their answers.
      */
@@ -80,9 +81,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, S3Requests re
                 .metadata(Map.of(DIGEST, digest.hex()));
         more.accept(request);
         PutObjectRequest built = request.build();
-        return requests.send(
-                "write " + place(object),
-                () -> client.putObject(built, body(bytes, length)).eTag());
+        return requests.send("write " + place(object), () -> client.putObject(built, body(bytes, length))
+                .eTag());
     }
 
     /** Does not copy the bytes. */

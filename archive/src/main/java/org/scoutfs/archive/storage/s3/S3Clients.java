@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.host.HostClock;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -31,7 +32,7 @@ import software.amazon.awssdk.services.s3.S3Configuration;
 
 /**
  * Makes the library's client of a server as settings, environment and shared files say. It sends each request once:
- * {@link S3Requests} repeats them.
+ * {@link RetriedRequests} repeats them.
  */
 final class S3Clients {
     /** What servers that know no regions take for theirs. */

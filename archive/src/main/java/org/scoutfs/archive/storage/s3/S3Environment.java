@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.cli.system.ProcessText;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -23,8 +24,6 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
  * @param timeout how long a server may be silent
  */
 record S3Environment(Variables variables, Path home, Role role, Duration timeout) {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
-
     @FunctionalInterface
     interface Variables {
         @Nullable
@@ -40,7 +39,10 @@ record S3Environment(Variables variables, Path home, Role role, Duration timeout
 
     static S3Environment ofProcess() {
         return new S3Environment(
-                ProcessText::environment, Path.of(System.getProperty("user.home")), new MachineRole(), DEFAULT_TIMEOUT);
+                ProcessText::environment,
+                Path.of(System.getProperty("user.home")),
+                new MachineRole(),
+                RetriedRequests.TIMEOUT);
     }
 
     private static final class MachineRole implements Role {

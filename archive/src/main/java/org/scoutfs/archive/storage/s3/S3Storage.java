@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.Leases;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -23,7 +25,7 @@ public final class S3Storage implements ObjectStorage {
     private final S3Bucket bucket;
     private final UnfinishedUploads unfinished;
     private final ColdObjects cold;
-    private final S3Locks locks;
+    private final Leases locks;
     private final S3Deletion deletion;
     private final Versioning versioning;
 
@@ -36,7 +38,7 @@ public final class S3Storage implements ObjectStorage {
         this.versioning = versioning;
         this.unfinished = new UnfinishedUploads(bucket, clock);
         this.cold = new ColdObjects(bucket, clock);
-        this.locks = new S3Locks(bucket.brief(), clock, random);
+        this.locks = new Leases(new S3TaggedObjects(bucket), clock, random);
         this.deletion = new S3Deletion(bucket);
     }
 
@@ -58,7 +60,8 @@ public final class S3Storage implements ObjectStorage {
             String server = settings.endpoint() == null
                     ? "the S3 server"
                     : settings.endpoint().toString();
-            S3Requests requests = new S3Requests(new S3Reasons(name.bucket(), server, clock), clock, random);
+            RetriedRequests requests =
+                    new RetriedRequests(new S3Classifier(new S3Reasons(name.bucket(), server, clock)), clock, random);
             Versioning versioning = new Versioning();
             S3Bucket bucket =
                     new S3Bucket(S3Clients.open(settings, environment, versioning, clock), name, settings, requests);
@@ -195,14 +198,11 @@ public final class S3Storage implements ObjectStorage {
 
     private ListObjectsV2Response page(String prefix, @Nullable String token, @Nullable Integer most)
             throws IOException {
-        return bucket.requests()
-                .send(
-                        "list " + bucket.name().place(),
-                        () -> bucket.client()
-                                .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                        .prefix(bucket.name().prefix() + prefix)
-                                        .continuationToken(token)
-                                        .maxKeys(most)));
+        return bucket.requests().send("list " + bucket.name().place(), () -> bucket.client()
+                .listObjectsV2(request -> request.bucket(bucket.bucket())
+                        .prefix(bucket.name().prefix() + prefix)
+                        .continuationToken(token)
+                        .maxKeys(most)));
     }
 
     @Override
@@ -221,12 +221,10 @@ public final class S3Storage implements ObjectStorage {
     /** The newest is the most likely to be from after versioning was turned on; the lock is among these. */
     private void headNewestAtTop() throws IOException {
         ListObjectsV2Response top = bucket.requests()
-                .send(
-                        "list " + bucket.name().place(),
-                        () -> bucket.client()
-                                .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                        .prefix(bucket.name().prefix())
-                                        .delimiter("/")));
+                .send("list " + bucket.name().place(), () -> bucket.client()
+                        .listObjectsV2(request -> request.bucket(bucket.bucket())
+                                .prefix(bucket.name().prefix())
+                                .delimiter("/")));
         Optional<String> newest = top.contents().stream()
                 .max(Comparator.comparing(S3Object::lastModified))
                 .map(object -> bucket.object(object.key()));

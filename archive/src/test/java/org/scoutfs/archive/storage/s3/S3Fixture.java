@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.PassingClock;
 
 /**
  * An empty bucket for each test, reached through a server that may have faults, by processes for which pauses take no

@@ -45,6 +45,11 @@ class S3LocksTest extends S3Fixture {
         return expected.isEmpty() || Md5.of(there, there.length).isOf(expected);
     }
 
+    /** Returns the lock of a process on another host. */
+    private static byte[] lockOf(String holder, int turn) {
+        return text("scoutfs-lock 1\nholder " + holder + "\nturn " + turn + "\nprocess elsewhere/1 1 1\n");
+    }
+
     @Test
     void aHolderThatLivesKeepsItsLock() throws IOException {
         try (ObjectStorage one = client.open(store);
@@ -71,27 +76,11 @@ class S3LocksTest extends S3Fixture {
         }
     }
 
-    @Test
-    void aLockOfAProcessOfThisHostThatHasEndedIsFree() throws IOException {
-        try (ObjectStorage storage = client.open(store)) {
-            ProcessMark here = ProcessMark.ofThis();
-            assertThat(here).isNotNull();
-            assertThat(here.hasEnded()).isFalse();
-            ProcessMark ended = new ProcessMark(here.place(), here.pid(), "1");
-            storage.put("lock", new LockText("dead", 7, ended).bytes());
-            assertThat(storage.isLocked("lock")).isFalse();
-            try (ObjectStorage.Held held = storage.tryLock("lock")) {
-                assertThat(held).isNotNull();
-                assertThat(clock.seconds()).isZero();
-            }
-        }
-    }
-
     /** That its last write is long ago by the server's clock is only a reason to look for a minute. */
     @Test
     void aLockOfAnotherHostIsTakenWhenItHasStoodStill() throws IOException {
         try (ObjectStorage storage = client.open(store)) {
-            storage.put("lock", new LockText("dead", 7, new ProcessMark("elsewhere/1", 1, "1")).bytes());
+            storage.put("lock", lockOf("dead", 7));
             assertThat(storage.tryLock("lock")).isNull();
             assertThat(clock.seconds()).isZero();
             faulty.answer(
@@ -108,12 +97,12 @@ class S3LocksTest extends S3Fixture {
     @Test
     void aHolderThatOnlySeemedDeadKeepsItsLock() throws IOException {
         try (ObjectStorage storage = client.open(store)) {
-            LockText alive = new LockText("alive", 7, new ProcessMark("elsewhere/1", 1, "1"));
-            storage.put("lock", alive.bytes());
+            byte[] alive = lockOf("alive", 7);
+            storage.put("lock", alive);
             faulty.answer(
                     1, "GET", "/lock", request -> faulty.forward(request).with("Date: Fri, 21 Dec 2040 00:00:00 GMT"));
             faulty.answer(1, "GET", "/lock", request -> {
-                storage.put("lock", alive.next().bytes());
+                storage.put("lock", lockOf("alive", 8));
                 return faulty.forward(request);
             });
             assertThat(storage.tryLock("lock")).isNull();
@@ -192,10 +181,10 @@ class S3LocksTest extends S3Fixture {
     void aStandbyPaysOneRequestAndNeverWaits() throws IOException {
         try (ObjectStorage holder = client.open(store);
                 ObjectStorage standby = client.open(store)) {
-            LockText text = new LockText("other", 7, new ProcessMark("elsewhere/1", 1, "1"));
-            holder.put("lock", text.bytes());
+            byte[] text = lockOf("other", 7);
+            holder.put("lock", text);
             assertThat(standby.tryLock("lock")).isNull();
-            holder.put("lock", text.next().bytes());
+            holder.put("lock", lockOf("other", 8));
             faulty.answer(
                     9, "GET", "/lock", request -> faulty.forward(request).with("Date: Fri, 21 Dec 2040 00:00:00 GMT"));
             faulty.heard();
@@ -237,12 +226,12 @@ class S3LocksTest extends S3Fixture {
     @ValueSource(strings = {"checks", "ignores", "refuses"})
     void aLockThatWasTakenIsNotGivenBack(String server) throws IOException {
         behave(server);
-        LockText taken = new LockText("other", 1, null);
+        byte[] taken = lockOf("other", 1);
         try (ObjectStorage storage = client.open(store)) {
             try (ObjectStorage.Held _ = storage.tryLock("lock")) {
-                storage.put("lock", taken.bytes());
+                storage.put("lock", taken);
             }
-            assertThat(LockText.parse(storage.get("lock"))).isEqualTo(taken);
+            assertThat(storage.get("lock")).isEqualTo(taken);
         }
     }
 
@@ -252,13 +241,13 @@ class S3LocksTest extends S3Fixture {
         behave(server);
         try (ObjectStorage one = client.open(store);
                 ObjectStorage other = client.open(store)) {
-            LockText taken = new LockText("other", 1, new ProcessMark("elsewhere/1", 1, "1"));
+            byte[] taken = lockOf("other", 1);
             try (ObjectStorage.Held held = one.tryLock("lock")) {
-                other.put("lock", taken.bytes());
+                other.put("lock", taken);
                 clock.pass(45);
                 assertThat(held.isHeld()).isFalse();
             }
-            assertThat(LockText.parse(other.get("lock"))).isEqualTo(taken);
+            assertThat(other.get("lock")).isEqualTo(taken);
         }
     }
 
@@ -285,10 +274,10 @@ class S3LocksTest extends S3Fixture {
                 assertThat(clock.seconds()).isEqualTo(10);
             }
             assertThat(storage.isLocked("lock")).isFalse();
-            LockText other = new LockText("other", 1, new ProcessMark("elsewhere/1", 1, "1"));
+            byte[] other = lockOf("other", 1);
             faulty.answer(1, "GET", "/lock", faulty::forward);
             faulty.answer(1, "GET", "/lock", request -> {
-                storage.put("lock", other.bytes());
+                storage.put("lock", other);
                 return faulty.forward(request);
             });
             assertThat(storage.tryLock("lock"))

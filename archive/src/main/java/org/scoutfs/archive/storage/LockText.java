@@ -1,4 +1,4 @@
-package org.scoutfs.archive.storage.s3;
+package org.scoutfs.archive.storage;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.storage.s3;
+package org.scoutfs.archive.storage;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.scoutfs.host.WallTime;
 /**
  * Time passes only, and at once, when somebody sleeps or the test says so. Timers run in the thread that lets it pass.
  */
-final class PassingClock implements HostClock {
+public final class PassingClock implements HostClock {
     private final long startSeconds = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
     private final List<Timer> timers = new ArrayList<>();
     private long nanos;
@@ -21,7 +21,7 @@ final class PassingClock implements HostClock {
     private record Timer(long dueNanos, Runnable task) {}
 
     /** Each timer runs at its time; those that it sets may run as well. */
-    void pass(long seconds) {
+    public void pass(long seconds) {
         long end = now() + TimeUnit.SECONDS.toNanos(seconds);
         for (Timer next = nextBefore(end); next != null; next = nextBefore(end)) {
             set(Math.max(now(), next.dueNanos));
@@ -50,11 +50,11 @@ final class PassingClock implements HostClock {
     }
 
     /** As if somebody had set the clock wrong. */
-    synchronized void setWallAhead(long seconds) {
+    public synchronized void setWallAhead(long seconds) {
         wallOffsetSeconds = seconds;
     }
 
-    synchronized double seconds() {
+    public synchronized double seconds() {
         return nanos / 1e9;
     }
 

@@ -1,15 +1,14 @@
-package org.scoutfs.archive.storage.s3;
+package org.scoutfs.archive.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostTimer;
 
 /** A lock that this process has, as long as it can write it in time. All threads. */
-final class S3Lease implements ObjectStorage.Held {
-    private final S3Locks locks;
+final class Lease implements ObjectStorage.Held {
+    private final Leases leases;
     private final String name;
     private final String holder;
     private final HostClock clock;
@@ -21,7 +20,7 @@ final class S3Lease implements ObjectStorage.Held {
     private LockText text;
 
     @GuardedBy("writing")
-    private String etag;
+    private String tag;
 
     @GuardedBy("writing")
     private HostTimer timer;
@@ -38,20 +37,20 @@ final class S3Lease implements ObjectStorage.Held {
 
     private volatile boolean over;
 
-    S3Lease(S3Locks locks, String name, LockText text, String etag, long writtenNanos, HostClock clock) {
-        this.locks = locks;
+    Lease(Leases leases, String name, LockText text, String tag, long writtenNanos, HostClock clock) {
+        this.leases = leases;
         this.name = name;
         this.holder = text.holder();
         this.text = text;
-        this.etag = etag;
+        this.tag = tag;
         this.writtenNanos = writtenNanos;
         this.clock = clock;
         this.timer = schedule();
     }
 
     private HostTimer schedule() {
-        long due = writtenNanos + S3Locks.RENEWAL_NANOS - clock.nanoTime();
-        return clock.schedule("s3-lock", Math.max(due, S3Locks.RETRY_NANOS), this::renew);
+        long due = writtenNanos + Leases.RENEWAL_NANOS - clock.nanoTime();
+        return clock.schedule("store-lease", Math.max(due, Leases.RETRY_NANOS), this::renew);
     }
 
     String holder() {
@@ -61,7 +60,7 @@ final class S3Lease implements ObjectStorage.Held {
     /** Never again once it was not. */
     @Override
     public boolean isHeld() {
-        if (!over && clock.nanoTime() - writtenNanos >= S3Locks.LOST_NANOS) {
+        if (!over && clock.nanoTime() - writtenNanos >= Leases.LOST_NANOS) {
             over = true;
         }
         return !over;
@@ -89,12 +88,12 @@ final class S3Lease implements ObjectStorage.Held {
         }
         LockText next = text.next();
         try {
-            String written = locks.rewrite(name, holder, next, etag);
+            String written = leases.rewrite(name, holder, next, tag);
             if (written == null) {
                 return false;
             }
             text = next;
-            etag = written;
+            tag = written;
             writtenNanos = renewalNanos;
             retrying = false;
         } catch (IOException e) {
@@ -112,7 +111,7 @@ final class S3Lease implements ObjectStorage.Held {
             boolean _ = timer.cancel();
             if (isHeld()) {
                 over = true;
-                String _ = locks.rewrite(name, holder, LockText.FREE, etag);
+                String _ = leases.rewrite(name, holder, LockText.FREE, tag);
             }
         } catch (IOException e) {
             // others wait until it stands still

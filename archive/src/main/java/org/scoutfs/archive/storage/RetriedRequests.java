@@ -1,0 +1,114 @@
+package org.scoutfs.archive.storage;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.host.HostRandom;
+
+/**
+ * Sends the requests of any remote storage, and sends them again if that may help. The pauses grow, differ between
+ * hosts, and are at least as long as the server asks for. All threads may use it.
+ */
+public final class RetriedRequests {
+    /** How long a server may be silent. Each kind of storage sets this on its connections. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int MAX_TRIES = 9;
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** After this no request is sent again: the caller has its own ways to wait. */
+    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** For requests that must be answered soon, or are sent again anyway. */
+    private static final int FEW_TRIES = 3;
+
+    private static final long SHORT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Classifier classifier;
+    private final HostClock clock;
+    private final HostRandom random;
+    private final int mostTries;
+    private final long limitNanos;
+
+    /** One request with its answer read to the end. */
+    @FunctionalInterface
+    public interface Request<T> {
+        T send() throws IOException;
+    }
+
+    /**
+     * What one failed try means.
+     *
+     * @param report is thrown if the request is not sent again
+     * @param passes whether the same request may succeed soon
+     * @param retryAfterSeconds how long the server wants to be left alone; 0 if it does not say
+     */
+    public record Failure(IOException report, boolean passes, long retryAfterSeconds) {}
+
+    /** Knows the failures of one kind of storage. */
+    @FunctionalInterface
+    public interface Classifier {
+        /**
+         * Throws an unchecked exception again if it is a mistake of the program, and no failure of the storage.
+         *
+         * @param what completes "cannot ..."
+         */
+        Failure classify(String what, Exception thrown);
+    }
+
+    public RetriedRequests(Classifier classifier, HostClock clock, HostRandom random) {
+        this(classifier, clock, random, MAX_TRIES, LIMIT_NANOS);
+    }
+
+    private RetriedRequests(Classifier classifier, HostClock clock, HostRandom random, int mostTries, long limitNanos) {
+        this.classifier = classifier;
+        this.clock = clock;
+        this.random = random;
+        this.mostTries = mostTries;
+        this.limitNanos = limitNanos;
+    }
+
+    /** Returns a sender that gives up sooner, as {@link Leases} need it. */
+    public RetriedRequests brief() {
+        return new RetriedRequests(classifier, clock, random, FEW_TRIES, SHORT_LIMIT_NANOS);
+    }
+
+    /**
+     * @param what completes "cannot ..."
+     * @throws IOException the {@link Failure#report} of the last try
+     */
+    public <T> T send(String what, Request<T> request) throws IOException {
+        long begin = clock.nanoTime();
+        for (int tries = 1; ; tries++) {
+            Failure failure;
+            try {
+                return request.send();
+            } catch (IOException | RuntimeException e) {
+                failure = classifier.classify(what, e);
+            }
+            long pause = pause(tries, failure.retryAfterSeconds());
+            if (!failure.passes() || tries >= mostTries || clock.nanoTime() + pause - begin > limitNanos) {
+                throw failure.report();
+            }
+            try {
+                clock.sleep(pause);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw interrupted(what);
+            }
+        }
+    }
+
+    private long pause(int tries, long leastSeconds) {
+        long longest = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << (tries - 1));
+        return Math.max(TimeUnit.SECONDS.toNanos(leastSeconds), longest / 2 + random.nextLong(longest / 2));
+    }
+
+    /** Returns the report of a request whose thread was interrupted. */
+    public static InterruptedIOException interrupted(String what) {
+        return new InterruptedIOException("cannot " + what + ": interrupted");
+    }
+}

@@ -1,0 +1,88 @@
+package org.scoutfs.archive.storage.s3;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.TaggedObjects;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+
+/** Reads and writes the objects of locks. Their tags are ETags, and conditions are If-Match and If-None-Match. */
+final class S3TaggedObjects implements TaggedObjects {
+    private final S3Bucket bucket;
+
+    /** The server refuses every write that has a condition. */
+    private volatile boolean refusesConditions;
+
+    /** ETags go without the quotes that HTTP wants, since Ceph takes them only so, until a server wants them. */
+    private volatile boolean wantsQuotes;
+
+    S3TaggedObjects(S3Bucket bucket) {
+        this.bucket = bucket.brief();
+    }
+
+    @Override
+    public @Nullable Tagged read(String name) throws IOException {
+        try {
+            S3Bucket.Contents contents = bucket.get(name);
+            Duration age = contents.modified() == null || contents.serverTime() == null
+                    ? null
+                    : Duration.between(contents.modified(), contents.serverTime());
+            return new Tagged(contents.bytes(), contents.etag(), age);
+        } catch (RefusedException e) {
+            if (e.isMissingObject()) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public @Nullable String write(String name, byte[] bytes, @Nullable String expectedTag) throws IOException {
+        return put(
+                name,
+                bytes,
+                expectedTag == null
+                        ? request -> request.ifNoneMatch("*")
+                        : request -> request.ifMatch(spelled(expectedTag, wantsQuotes)));
+    }
+
+    /** The server may want the other spelling of ETags. */
+    @Override
+    public @Nullable String writeAfterWrongRefusal(String name, byte[] bytes, String expectedTag) throws IOException {
+        boolean quotes = !wantsQuotes;
+        String etag = put(name, bytes, request -> request.ifMatch(spelled(expectedTag, quotes)));
+        if (etag != null) {
+            wantsQuotes = quotes;
+        }
+        return etag;
+    }
+
+    @Override
+    public boolean sendsConditions() {
+        return !refusesConditions;
+    }
+
+    private static String spelled(String etag, boolean quotes) {
+        String bare = etag.replace("\"", "");
+        return quotes ? '"' + bare + '"' : bare;
+    }
+
+    private @Nullable String put(String name, byte[] bytes, Consumer<PutObjectRequest.Builder> condition)
+            throws IOException {
+        if (!refusesConditions) {
+            try {
+                return bucket.put(name, bytes, bytes.length, condition);
+            } catch (RefusedException e) {
+                if (e.isOtherThanExpected()) {
+                    return null;
+                }
+                if (!e.isUnsupported()) {
+                    throw e;
+                }
+                refusesConditions = true;
+            }
+        }
+        return bucket.put(name, bytes, bytes.length, request -> {});
+    }
+}

@@ -71,19 +71,18 @@ public final class DirectoryStorage implements ObjectStorage {
         return root.resolve(name);
     }
 
-    private Path temporary(boolean large) {
-        return root.resolve(TEMPORARIES)
-                .resolve((large ? Leftovers.prefix() : "") + process + "." + temporaries.incrementAndGet());
+    private Path temporary() {
+        return root.resolve(TEMPORARIES).resolve(Leftovers.prefix() + process + "." + temporaries.incrementAndGet());
     }
 
     @Override
     public Upload create(String name, long expectedBytes) throws IOException {
-        return new FileUpload(path(name), temporary(true));
+        return new FileUpload(path(name), temporary());
     }
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
-        try (FileUpload upload = new FileUpload(path(name), temporary(false))) {
+        try (FileUpload upload = new FileUpload(path(name), temporary())) {
             upload.write(ByteBuffer.wrap(contents));
             upload.finish();
         }
@@ -188,14 +187,8 @@ public final class DirectoryStorage implements ObjectStorage {
 
     @Override
     public long removeLeftovers() throws IOException {
-        List<Path> others = new ArrayList<>();
-        for (Found found : sorted(root.resolve(TEMPORARIES))) {
-            String name = found.path.getFileName().toString();
-            if (!name.startsWith(process + ".") && !name.startsWith(Leftovers.prefix() + process + ".")) {
-                others.add(found.path);
-            }
-        }
-        return Leftovers.remove(others, temporary(false));
+        return Leftovers.remove(
+                sorted(root.resolve(TEMPORARIES)).stream().map(Found::path).toList(), temporary());
     }
 
     @Override

@@ -7,45 +7,60 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the objects that killed agents were writing. Only the agent with the lock of the store writes objects, so for
- * the next one that gets it all others are dead. But some network file systems keep locks to each host. So this is
- * taken for certain only of agents of the same start of the same kernel; what others wrote, also earlier releases, has
- * to be unchanged for an hour by the clock of the store. A writer whose file is removed all the same copies again.
+ * Removes the temporary files that killed processes were writing. Agents and commands write at the same time, so the
+ * name of each file begins with the {@link ProcessMark} of its writer: {@code pBOOT=NAMESPACE_PID_START_}.
+ *
+ * <ul>
+ *   <li>The file of a process of this host goes as soon as that process has ended, and never before.
+ *   <li>Any other file goes when it is unchanged for an hour, by the clock of the store. Its writer is on another host,
+ *       in another namespace of processes, or of an earlier release. If it lives all the same, its write fails.
+ * </ul>
+ *
+ * <p>Agents of earlier releases at once remove the files whose names begin with the id of this boot. The letter before
+ * it makes them wait for the hour.
  */
 public final class Leftovers {
     public static final long OTHERS_SECONDS = 3600;
 
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-    private static final int BOOT_DIGITS = 8;
+    private static final String PREFIX = prefix(ProcessMark.ofThis());
 
     private Leftovers() {}
 
-    /** What temporary objects of this start of this kernel begin with; empty if that is not known. */
+    /** Returns what the names of the temporary files of this process begin with; empty where there is no /proc. */
     public static String prefix() {
-        try {
-            return Files.readString(BOOT_ID).substring(0, BOOT_DIGITS) + "-";
-        } catch (IOException | StringIndexOutOfBoundsException e) {
-            return "";
-        }
+        return PREFIX;
+    }
+
+    private static String prefix(@Nullable ProcessMark writer) {
+        return writer == null ? "" : "p" + writer.text().replace('/', '=').replace(' ', '_') + "_";
+    }
+
+    /** Returns null if the name does not tell. */
+    private static @Nullable ProcessMark writer(Path temporary) {
+        String name = temporary.getFileName().toString();
+        int end = name.lastIndexOf('_');
+        return end < 1
+                ? null
+                : ProcessMark.parse(name.substring(1, end).replace('=', '/').replace('_', ' '));
     }
 
     /**
-     * Called with the lock of the store.
-     *
-     * @param temporaries all but those of this process
      * @param probe a name for a file that tells the time
      * @return bytes that were freed
      */
-    public static long remove(Iterable<Path> temporaries, Path probe) throws IOException {
-        String here = prefix();
+    static long remove(Iterable<Path> temporaries, Path probe) throws IOException {
         FileTime now = null;
         long freed = 0;
         for (Path path : temporaries) {
             try {
-                boolean dead = !here.isEmpty() && path.getFileName().toString().startsWith(here);
-                if (!dead) {
+                ProcessMark writer = writer(path);
+                boolean dead;
+                if (writer != null && writer.isOfThisHost()) {
+                    dead = writer.hasEnded();
+                } else {
                     now = now == null ? time(probe) : now;
                     dead = now.to(TimeUnit.SECONDS)
                                     - Files.getLastModifiedTime(path).to(TimeUnit.SECONDS)

@@ -57,10 +57,19 @@ record ProcessMark(String place, long pid, String start) {
                 : null;
     }
 
+    /** Whether this process can see that one: both have the same kernel and the same namespace of processes. */
+    boolean isOfThisHost() {
+        try {
+            return place.equals(placeOfThis());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Certain if true: of processes elsewhere nothing is known. */
     boolean hasEnded() {
         try {
-            return place.equals(placeOfThis()) && !start.equals(start(pid));
+            return isOfThisHost() && !start.equals(start(pid));
         } catch (NoSuchFileException e) {
             return true;
         } catch (IOException e) {

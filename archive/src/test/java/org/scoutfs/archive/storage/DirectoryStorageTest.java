@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,13 +67,58 @@ class DirectoryStorageTest extends ObjectStorageContract {
     }
 
     @Test
-    void removesWhatAKilledProcessHadBegun() throws IOException {
-        try (ObjectStorage next = storage();
-                ObjectStorage killed = storage();
-                ObjectStorage.Upload upload = killed.create("a", 100)) {
-            upload.write(ByteBuffer.allocate(100));
-            assertThat(next.removeLeftovers()).isEqualTo(100);
+    void removesWhatAProcessHasBegunOnlyAfterItsEnd() throws IOException, InterruptedException {
+        try (ObjectStorage agent = storage()) {
+            Process command = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            StalledWriter.class.getName(),
+                            directory.toString())
+                    .start();
+            try {
+                assertThat(command.inputReader().readLine()).isEqualTo("written");
+                Path temporary = directory.resolve(names(agent, "tmp/").getFirst());
+                String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+                assertThat(temporary.getFileName().toString())
+                        .as("what agents of earlier releases remove at once")
+                        .doesNotStartWith(boot.substring(0, 9));
+                FileTime written = Files.getLastModifiedTime(temporary);
+                Files.setLastModifiedTime(temporary, FileTime.fromMillis(0));
+                assertThat(agent.removeLeftovers()).isZero();
+                Files.setLastModifiedTime(temporary, written);
+            } finally {
+                command.destroyForcibly().waitFor();
+            }
+            assertThat(agent.removeLeftovers()).isEqualTo(100);
             assertThat(directory.resolve("tmp")).isEmptyDirectory();
+        }
+    }
+
+    static final class StalledWriter {
+        private StalledWriter() {}
+
+        static void main(String[] words) throws IOException {
+            try (ObjectStorage.Upload upload = new DirectoryStorage(Path.of(words[0]), 1).create("a", 100)) {
+                upload.write(ByteBuffer.allocate(100));
+                System.out.println("written");
+                byte[] _ = System.in.readAllBytes();
+            }
+        }
+    }
+
+    /** The second name is of a command of an earlier release on this host, which may still run. */
+    @Test
+    void removesWhatAnUnknownProcessHasBegunAfterAnHour() throws IOException {
+        String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+        try (ObjectStorage agent = storage()) {
+            for (String name : List.of("pelsewhere=1_1_1_a.1", boot.substring(0, 9) + "a.1")) {
+                Path file = Files.writeString(directory.resolve("tmp").resolve(name), "abc");
+                assertThat(agent.removeLeftovers()).isZero();
+                Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+                assertThat(agent.removeLeftovers()).isEqualTo(3);
+            }
         }
     }
 }

@@ -204,14 +204,11 @@ class ArchiveStoreTest {
         assertThat(store.search(1, 1)).isNull();
     }
 
-    /**
-     * The writer of this start of the kernel is gone if its successor has the lock; one elsewhere may only be unknown
-     * to it.
-     */
+    /** A writer on another host is known to be gone only after an hour. */
     @Test
-    void whatAKilledAgentLeavesIsRemovedAndNotWhatAnotherHostWrites() throws IOException {
-        ObjectWriter killed = ArchiveStore.open(root, 2).write(file(1, 1, 0));
-        killed.part(MemorySegment.ofArray("0123456789".getBytes(StandardCharsets.US_ASCII)));
+    void whatARunningCommandOrAnotherHostWritesIsNoLeftover() throws IOException {
+        ObjectWriter command = ArchiveStore.open(root, 2).write(file(1, 1, 0));
+        command.part(MemorySegment.ofArray("0123456789".getBytes(StandardCharsets.US_ASCII)));
         ArchiveStore store = open();
         ObjectWriter own = store.write(file(1, 1, 0));
         Path young = Files.writeString(root.resolve("tmp/deadbeef0.1"), "of another host");
@@ -220,12 +217,12 @@ class ArchiveStoreTest {
         Files.setLastModifiedTime(
                 old, FileTime.from(now.to(TimeUnit.SECONDS) - Leftovers.OTHERS_SECONDS - 1, TimeUnit.SECONDS));
 
-        assertThat(store.storage().removeLeftovers()).isEqualTo(10 + "of another host".length());
+        assertThat(store.storage().removeLeftovers()).isEqualTo("of another host".length());
 
-        assertThat(TestStores.temporaries(store)).hasSize(2).contains(young);
+        assertThat(TestStores.temporaries(store)).hasSize(3).contains(young);
         own.close();
+        command.close();
         assertThat(TestStores.temporaries(store)).containsExactly(young);
-        killed.close();
     }
 
     @Test

@@ -114,7 +114,7 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
 
     private void make(String store, @Nullable TapeSettings settings, Host host, Volume volume)
             throws FsException, IOException {
-        boolean packs = packed || Storages.isBucket(contents == null ? store : contents);
+        boolean packs = packed || Storages.isRemote(contents == null ? store : contents);
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
         try (ObjectStorage control = place(store, host, volume)) {
             if (settings != null) {
@@ -136,7 +136,7 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
     }
 
     private ObjectStorage place(String name, Host host, Volume volume) throws FsException, IOException {
-        if (!Storages.isBucket(name)) {
+        if (!Storages.isRemote(name)) {
             ArchiveTarget.requireOutside(volume, NameText.path(name));
         }
         return target.stores().storage(name, host);

@@ -101,7 +101,7 @@ public final class Stores {
         Map<String, Callable<Optional<ArchiveProgress>>> ofBuckets = new LinkedHashMap<>();
         Map<String, Callable<Optional<ArchiveProgress>>> ofVolumes = new LinkedHashMap<>();
         for (String path : names) {
-            if (!Storages.isBucket(path)) {
+            if (!Storages.isRemote(path)) {
                 ofDirectories.put(path, () -> {
                     forbidden.put(path, Storages.isForbidden(path));
                     return answer(() -> source.progress(path));
@@ -111,7 +111,7 @@ public final class Stores {
             }
             if (isDue(backlogs.get(path))) {
                 // Apart from the others: these are asked of volumes, which may not answer.
-                (Storages.isBucket(path) ? ofBuckets : ofVolumes).put("backlog of " + path, () -> {
+                (Storages.isRemote(path) ? ofBuckets : ofVolumes).put("backlog of " + path, () -> {
                     Optional<ArchiveProgress> _ =
                             keep(formerOwners, path, () -> source.formerOwners(path, mountPoints));
                     return keep(backlogs, path, () -> source.backlog(path, mountPoints));
@@ -128,7 +128,7 @@ public final class Stores {
         bucketPolls.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
         for (String path : names) {
-            ArchiveProgress progress = Storages.isBucket(path)
+            ArchiveProgress progress = Storages.isRemote(path)
                     ? recent(buckets.get(path))
                     : answers.getOrDefault(path, Optional.empty()).orElse(null);
             found.add(new StoreFacts(path, progress, recent(backlogs.get(path)), forbidden.getOrDefault(path, false)));

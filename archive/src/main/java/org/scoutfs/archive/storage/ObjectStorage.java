@@ -76,12 +76,17 @@ public interface ObjectStorage extends AutoCloseable {
         void close() throws IOException;
     }
 
-    /** What the user named, as it is written after {@code --store}. */
+    /** Returns the place as it was opened, with the options that stood in it. A directory is an absolute path. */
     String location();
 
     /** Where objects are files of the same names; null if they are none. */
     default @Nullable Path directory() {
         return null;
+    }
+
+    /** Whether requests cost money and time, so that callers should make few. */
+    default boolean isRemote() {
+        return directory() == null;
     }
 
     /**
@@ -158,8 +163,8 @@ public interface ObjectStorage extends AutoCloseable {
     boolean isLocked(String name) throws IOException;
 
     /**
-     * Removes what processes that were killed had begun to write. Only for the process with the lock that all writers
-     * of large objects take.
+     * Removes what processes that were killed had begun to write. What running processes write stays. Only the agent
+     * with the lock of the store calls this.
      *
      * @return bytes that were freed
      */

@@ -5,40 +5,51 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.StorageKind;
+import org.scoutfs.archive.storage.StorageKinds;
+import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
-import org.scoutfs.archive.storage.s3.S3Storage;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
-/** Opens what a user names after {@code --store}. */
+/** Opens places: what a user names after {@code --store}, and what a volume remembers of its stores. */
 public final class Storages {
-    private static final String BUCKET = "s3://";
-
     private Storages() {}
 
     /**
      * Writes nothing, and finds out with the first use whether it works.
      *
-     * @param store path of a directory, or {@code s3://BUCKET/PREFIX}
-     * @param options for those in buckets
+     * @param store path of a directory, or the place of a {@link StorageKind}, such as {@code s3://BUCKET/PREFIX}
+     * @param options for remote places; an option in the place itself wins
      * @param host lives longer
      */
-    public static ObjectStorage open(String store, S3Options options, Host host) throws IOException {
+    public static ObjectStorage open(String store, StorageOptions options, Host host) throws IOException {
+        if (isRemote(store)) {
+            return StorageKinds.of(store).open(store, options, host);
+        }
         if (isForbidden(store)) {
             throw StoreAccess.refused(store, new AccessDeniedException(store));
         }
-        if (!isBucket(store)) {
-            return new DirectoryStorage(NameText.path(store), host.random().nextLong());
-        }
-        try {
-            return S3Storage.open(store, options, host.clock(), host.random());
-        } catch (NoClassDefFoundError e) {
-            throw new IOException("only the commands of 'scoutfs archive' reach stores in buckets such as " + store, e);
-        }
+        return new DirectoryStorage(NameText.path(store), host.random().nextLong());
+    }
+
+    /**
+     * Returns a text that opens the same storage in the same way on any host, without options. It has no credentials.
+     * The options of a later command apply where the text says nothing.
+     */
+    public static String fullPlace(String store, StorageOptions options) throws IOException {
+        return isRemote(store)
+                ? StorageKinds.of(store).fullPlace(store, options)
+                : NameText.of(NameText.path(store).toAbsolutePath().normalize());
+    }
+
+    /** Returns a remote place without its options and without a slash at its end, and a directory as it is. */
+    public static String withoutOptions(String place) {
+        return isRemote(place) ? place.split("\\?", 2)[0].replaceFirst("(?<![:/])/+$", "") : place;
     }
 
     /** Opens a store, also one whose contents are in another place. */
-    public static ArchiveStore openStore(String store, S3Options options, Host host) throws IOException {
+    public static ArchiveStore openStore(String store, StorageOptions options, Host host) throws IOException {
         ObjectStorage storage = open(store, options, host);
         try {
             return ArchiveStore.open(
@@ -51,7 +62,12 @@ public final class Storages {
 
     /** As {@link ArchiveStore#openControl}, with the settings of the environment. */
     public static ArchiveStore openControl(String store, Host host) throws IOException {
-        ObjectStorage storage = open(store, new S3Options(), host);
+        return openControl(store, new S3Options(), host);
+    }
+
+    /** As {@link ArchiveStore#openControl}. */
+    public static ArchiveStore openControl(String store, StorageOptions options, Host host) throws IOException {
+        ObjectStorage storage = open(store, options, host);
         try {
             return ArchiveStore.openControl(storage, host.random().nextLong());
         } catch (IOException e) {
@@ -62,21 +78,21 @@ public final class Storages {
 
     /** How a store is called in messages and labels: directories as paths, so without a slash at the end. */
     public static String shown(String store) {
-        return isBucket(store) ? store : NameText.of(NameText.path(store));
+        return isRemote(store) ? store : NameText.of(NameText.path(store));
     }
 
-    /** Whether a store can be looked for: its directory is there, or it is in a bucket. */
+    /** Whether a store can be looked for: its directory is there, or it is remote. */
     public static boolean hasPlace(String store) {
-        return isBucket(store) || Files.isDirectory(NameText.path(store));
+        return isRemote(store) || Files.isDirectory(NameText.path(store));
     }
 
     /** Whether the directory of a store is closed to this user. */
     public static boolean isForbidden(String store) {
-        return !isBucket(store) && hasPlace(store) && !Files.isExecutable(NameText.path(store));
+        return !isRemote(store) && hasPlace(store) && !Files.isExecutable(NameText.path(store));
     }
 
-    /** Whether the text names a bucket, and no directory. */
-    public static boolean isBucket(String store) {
-        return store.startsWith(BUCKET);
+    /** Whether a place is no directory. One of an unknown kind is remote too, and cannot be opened. */
+    public static boolean isRemote(String place) {
+        return StorageKinds.hasScheme(place);
     }
 }

@@ -20,6 +20,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -57,7 +58,7 @@ final class S3Clients {
     private final ProfileFile profiles;
     private final Optional<Profile> profile;
 
-    private S3Clients(S3Settings settings, S3Environment environment) throws IOException {
+    S3Clients(S3Settings settings, S3Environment environment) throws IOException {
         this.settings = settings;
         this.environment = environment;
         this.profiles = environment.profiles();
@@ -101,7 +102,7 @@ final class S3Clients {
         return S3Client.builder()
                 .httpClient(clients.apply(endpoint != null ? endpoint : amazon("s3", region)))
                 .region(Region.of(region))
-                .endpointOverride(endpoint)
+                .endpointOverride(override(endpoint, region))
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
                 // All servers check Content-MD5, and some no other checksum.
@@ -117,21 +118,39 @@ final class S3Clients {
                 .build();
     }
 
-    private @Nullable URI endpoint() {
-        return settings.endpoint() != null
-                ? settings.endpoint()
-                : profile.flatMap(named -> named.property("endpoint_url"))
-                        .map(URI::create)
-                        .orElse(null);
+    /** Returns null for Amazon's. */
+    @Nullable
+    URI endpoint() {
+        return settings.endpoint() != null ? settings.endpoint() : S3Settings.endpoint(ofProfile("endpoint_url"));
     }
 
-    private String region(@Nullable URI endpoint) {
-        return settings.region() != null
-                ? settings.region()
-                : profile.flatMap(named -> named.property("region"))
-                        .orElseGet(() -> endpoint != null
-                                ? USUAL_REGION
-                                : environment.role().region());
+    /**
+     * A {@link FullPlace} spells out Amazon's endpoint. The library is told only if it would find another one by
+     * itself: otherwise it chooses among Amazon's variants, such as those for FIPS and IPv6.
+     */
+    private @Nullable URI override(@Nullable URI endpoint, String region) {
+        boolean hasOther = environment.first("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL") != null
+                || ofProfile("endpoint_url") != null
+                || ofProfile("services") != null;
+        return !hasOther && amazon("s3", region).equals(endpoint) ? null : endpoint;
+    }
+
+    /** @throws IllegalArgumentException in words for the user */
+    String region(@Nullable URI endpoint) {
+        String named = settings.region() != null ? settings.region() : ofProfile("region");
+        if (named != null) {
+            return named;
+        }
+        try {
+            return endpoint != null ? USUAL_REGION : environment.role().region();
+        } catch (SdkClientException e) {
+            throw new IllegalArgumentException(
+                    "the server of the bucket is not known: give --endpoint, or --region for one of Amazon's", e);
+        }
+    }
+
+    private @Nullable String ofProfile(String property) {
+        return profile.flatMap(named -> named.property(property)).orElse(null);
     }
 
     /**

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.AgentVariables;
 import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.cli.system.ProcessText;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -19,11 +21,27 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
  * Where S3 users have their settings besides options.
  *
  * @param variables of the process
+ * @param ofAgent variables of the agent's service; none if the process has credentials
  * @param home has the folder {@code .aws}
  * @param role of this machine or container; asked only if nothing else has credentials, or names a region
  * @param timeout how long a server may be silent
  */
-record S3Environment(Variables variables, Path home, Role role, Duration timeout) {
+record S3Environment(Variables variables, Variables ofAgent, Path home, Role role, Duration timeout) {
+    /** Any of these shows that somebody has chosen credentials. Parts of two sets of keys are never mixed. */
+    private static final List<String> CREDENTIALS = List.of(
+            "AWS_ACCESS_KEY_ID",
+            "AWS_SECRET_ACCESS_KEY",
+            "AWS_SESSION_TOKEN",
+            "AWS_PROFILE",
+            "AWS_SHARED_CREDENTIALS_FILE",
+            "AWS_WEB_IDENTITY_TOKEN_FILE",
+            "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+            "AWS_CONTAINER_CREDENTIALS_FULL_URI");
+
+    S3Environment(Variables variables, Path home, Role role, Duration timeout) {
+        this(variables, _ -> null, home, role, timeout);
+    }
+
     @FunctionalInterface
     interface Variables {
         @Nullable
@@ -37,12 +55,24 @@ record S3Environment(Variables variables, Path home, Role role, Duration timeout
         String region();
     }
 
-    static S3Environment ofProcess() {
-        return new S3Environment(
-                ProcessText::environment,
-                Path.of(System.getProperty("user.home")),
-                new MachineRole(),
-                RetriedRequests.TIMEOUT);
+    /** @param mountPoint as {@link S3Options#forMount} got it; null if it is not known */
+    static S3Environment ofProcess(@Nullable String mountPoint) {
+        Path home = Path.of(System.getProperty("user.home"));
+        return new S3Environment(ProcessText::environment, home, new MachineRole(), RetriedRequests.TIMEOUT)
+                .orAgents(AgentVariables.DIRECTORY, mountPoint);
+    }
+
+    /** Adds the variables of the agent's service, unless the process has credentials of its own. */
+    S3Environment orAgents(Path directory, @Nullable String mountPoint) {
+        if (hasCredentials(variables)) {
+            return this;
+        }
+        Map<String, String> found = AgentVariables.read(directory, mountPoint, all -> hasCredentials(all::get));
+        return new S3Environment(variables, found::get, home, role, timeout);
+    }
+
+    private static boolean hasCredentials(Variables variables) {
+        return first(variables, CREDENTIALS) != null;
     }
 
     private static final class MachineRole implements Role {
@@ -58,9 +88,14 @@ record S3Environment(Variables variables, Path home, Role role, Duration timeout
         }
     }
 
-    /** The first of some variables that is set and not empty. */
+    /** Returns the first of some variables that is set and not empty. Any of the process goes before the agent's. */
     @Nullable
     String first(String... names) {
+        String own = first(variables, List.of(names));
+        return own != null ? own : first(ofAgent, List.of(names));
+    }
+
+    private static @Nullable String first(Variables variables, List<String> names) {
         for (String name : names) {
             String value = variables.get(name);
             if (value != null && !value.isEmpty()) {

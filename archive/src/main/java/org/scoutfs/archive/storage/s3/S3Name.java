@@ -1,10 +1,12 @@
 package org.scoutfs.archive.storage.s3;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
  * What a user writes for a store in a bucket: {@code s3://BUCKET/PREFIX?option=value&option=value}.
@@ -58,6 +60,21 @@ record S3Name(String bucket, String prefix, Map<String, String> options) {
             options.put(option[0], URLDecoder.decode(option[1].replace("+", "%2B"), StandardCharsets.UTF_8));
         }
         return options;
+    }
+
+    /** Returns what {@link #parse} makes this of. */
+    String text() {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        options.forEach((option, value) -> query.add(option + "=" + encoded(value)));
+        return place() + query;
+    }
+
+    /** URLs and paths stay readable. */
+    private static String encoded(String value) {
+        return URLEncoder.encode(value, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%3A", ":")
+                .replace("%2F", "/");
     }
 
     /** As the user would name it, without options. */

@@ -3,13 +3,14 @@ package org.scoutfs.archive.storage.s3;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.StorageOptions;
 import picocli.CommandLine.Option;
 
 /**
  * Options of a command for all its stores in S3 buckets. The same names, without dashes, may stand in the name of one
  * store, which counts more: see {@link S3Settings}.
  */
-public final class S3Options {
+public final class S3Options implements StorageOptions {
     @Option(
             names = {"--endpoint", "--endpoint-url"},
             paramLabel = "URL",
@@ -68,8 +69,26 @@ public final class S3Options {
             description = "Ask for S3 objects of cold classes with this tier: Expedited, Standard (default) or Bulk.")
     private @Nullable String restoreTier;
 
-    /** Those that were given. */
-    Map<String, String> given() {
+    private @Nullable String mountPoint;
+
+    /**
+     * Says which agent's credentials count if the command has none of its own.
+     *
+     * @param absolute the mount point of the volume
+     * @return these options, which are changed
+     */
+    public S3Options forMount(String absolute) {
+        mountPoint = absolute;
+        return this;
+    }
+
+    @Override
+    public @Nullable String mountPoint() {
+        return mountPoint;
+    }
+
+    @Override
+    public Map<String, String> given() {
         Map<String, String> given = new LinkedHashMap<>();
         put(given, S3Settings.ENDPOINT, endpoint);
         put(given, S3Settings.PATH_STYLE, pathStyle ? "true" : hostStyle ? "false" : null);

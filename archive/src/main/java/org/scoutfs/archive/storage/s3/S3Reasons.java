@@ -16,6 +16,8 @@ final class S3Reasons {
     /** In Amazon's own words. */
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
 
+    private static final String AGENTS_KEYS = ", and the agent's keys in /etc/scoutfs/archive*.conf";
+
     private final String bucket;
     private final String server;
     private final HostClock clock;
@@ -50,7 +52,7 @@ final class S3Reasons {
         }
         if (failure.isWithoutCredentials()) {
             return "there are no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into"
-                    + " ~/.aws/credentials";
+                    + " /etc/scoutfs/archive.conf, which only root can read, or into ~/.aws/credentials";
         }
         if (failure.find(SocketTimeoutException.class) != null) {
             return server + " does not answer in time: check the network and the server";
@@ -62,9 +64,10 @@ final class S3Reasons {
     private String withAnswer(S3Failure failure) {
         return switch (failure.code()) {
             case "InvalidAccessKeyId" ->
-                "the server does not know the access key: check AWS_ACCESS_KEY_ID or ~/.aws/credentials";
+                "the server does not know the access key: check AWS_ACCESS_KEY_ID or ~/.aws/credentials" + AGENTS_KEYS;
             case "SignatureDoesNotMatch" ->
-                "the secret key does not belong to the access key: check AWS_SECRET_ACCESS_KEY or ~/.aws/credentials";
+                "the secret key does not belong to the access key: check AWS_SECRET_ACCESS_KEY or ~/.aws/credentials"
+                        + AGENTS_KEYS;
             case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" ->
                 "the credentials have expired: get new ones";
             case "AccessDenied", "AllAccessDisabled", "AccountProblem" ->

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.StorageOptions;
 
 /**
  * How to reach a bucket and what to do there: what the store's name says, else the command's options, else the
@@ -38,7 +39,7 @@ record S3Settings(
     static final String RESTORE_DAYS = "restore-days";
     static final String RESTORE_TIER = "restore-tier";
 
-    private static final List<String> NAMES =
+    static final List<String> NAMES =
             List.of(ENDPOINT, PATH_STYLE, REGION, PROFILE, CA_BUNDLE, STORAGE_CLASS, RESTORE_DAYS, RESTORE_TIER);
 
     private static final int USUAL_DAYS = 7;
@@ -46,7 +47,7 @@ record S3Settings(
     private static final List<String> TIERS = List.of("Expedited", "Standard", "Bulk");
 
     /** @throws IllegalArgumentException in words for the user */
-    static S3Settings of(S3Name name, S3Options options, S3Environment environment) {
+    static S3Settings of(S3Name name, StorageOptions options, S3Environment environment) {
         for (String key : name.options().keySet()) {
             if (!NAMES.contains(key)) {
                 throw new IllegalArgumentException(

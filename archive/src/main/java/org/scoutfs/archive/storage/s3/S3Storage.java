@@ -13,6 +13,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.Leases;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RetriedRequests;
+import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -47,12 +48,8 @@ public final class S3Storage implements ObjectStorage {
      *
      * @param text {@code s3://BUCKET/PREFIX?option=value}
      */
-    public static S3Storage open(String text, S3Options options, HostClock clock, HostRandom random)
-            throws IOException {
-        return open(text, options, S3Environment.ofProcess(), clock, random);
-    }
-
-    static S3Storage open(String text, S3Options options, S3Environment environment, HostClock clock, HostRandom random)
+    static S3Storage open(
+            String text, StorageOptions options, S3Environment environment, HostClock clock, HostRandom random)
             throws IOException {
         try {
             S3Name name = S3Name.parse(text);

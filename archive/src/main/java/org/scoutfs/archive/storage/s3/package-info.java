@@ -1,7 +1,7 @@
 /**
  * Objects in S3 buckets: {@link org.scoutfs.archive.storage.s3.S3Storage}. The only package that uses Amazon's library,
- * which only {@code scoutfs archive} has on its class path; {@link org.scoutfs.archive.storage.s3.S3Options} is part of
- * the command model and must do without.
+ * which only some commands have on their class path. {@link org.scoutfs.archive.storage.s3.S3Options} is part of the
+ * command model and {@link org.scoutfs.archive.storage.s3.S3Kind} of the registry, so both must load without it.
  *
  * <ul>
  *   <li>Nothing outside of the store's prefix is read, written, listed or removed: {@code S3Bucket} makes all keys.

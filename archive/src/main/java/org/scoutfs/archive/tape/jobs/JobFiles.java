@@ -46,7 +46,7 @@ public final class JobFiles {
 
     /** Whether requests are billed. */
     boolean isBucket() {
-        return storage.directory() == null && Storages.isBucket(storage.location());
+        return storage.directory() == null && Storages.isRemote(storage.location());
     }
 
     /** The oldest first. Other names are ignored. */

@@ -1,0 +1,82 @@
+package org.scoutfs.archive.storage;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Reads the variables that the service {@code scoutfs-archive@} gives its agent, so that root's commands find the
+ * agent's credentials. They are those of {@code archive.conf}, and over them those of {@code archive-INSTANCE.conf}. A
+ * file that cannot be read counts as empty.
+ */
+public final class AgentVariables {
+    public static final Path DIRECTORY = Path.of("/etc/scoutfs");
+
+    private AgentVariables() {}
+
+    /**
+     * Without a mount point, the file of an instance counts only if it is the only one, and {@code archive.conf} has no
+     * credentials.
+     *
+     * @param mountPoint absolute; null if it is not known
+     */
+    public static Map<String, String> read(
+            Path directory, @Nullable String mountPoint, Predicate<Map<String, String>> hasCredentials) {
+        Map<String, String> variables = new HashMap<>(read(directory.resolve("archive.conf")));
+        if (mountPoint != null) {
+            variables.putAll(read(directory.resolve("archive-" + instance(mountPoint) + ".conf")));
+        } else if (!hasCredentials.test(variables)) {
+            List<Path> files = filesOfInstances(directory);
+            if (files.size() == 1) {
+                variables.putAll(read(files.getFirst()));
+            }
+        }
+        // A quote that is not closed swallows the next lines. They may have keys, and a message may show the value.
+        variables.values().removeIf(value -> value.contains("\n"));
+        return variables;
+    }
+
+    private static Map<String, String> read(Path file) {
+        try {
+            return Files.isRegularFile(file) ? EnvironmentFile.parse(Files.readAllBytes(file)) : Map.of();
+        } catch (IOException e) {
+            return Map.of();
+        }
+    }
+
+    private static List<Path> filesOfInstances(Path directory) {
+        List<Path> files = new ArrayList<>();
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "archive-*.conf")) {
+            found.forEach(files::add);
+            return files;
+        } catch (IOException | DirectoryIteratorException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns what {@code systemd-escape --path} prints. */
+    static String instance(String mountPoint) {
+        String path = mountPoint.replaceAll("/+", "/").replaceAll("^/|/$", "");
+        StringBuilder name = new StringBuilder();
+        for (byte b : NameText.encode(path)) {
+            if (b == '/') {
+                name.append('-');
+            } else if (b > 0 && (Character.isLetterOrDigit(b) || b == ':' || b == '_' || b == '.' && !name.isEmpty())) {
+                name.append((char) b);
+            } else {
+                name.append("\\x").append(HexFormat.of().toHexDigits(b));
+            }
+        }
+        return name.isEmpty() ? "-" : name.toString();
+    }
+}

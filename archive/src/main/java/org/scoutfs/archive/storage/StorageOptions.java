@@ -1,0 +1,14 @@
+package org.scoutfs.archive.storage;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a command knows about all its remote places. Each {@link StorageKind} takes what it understands. */
+public interface StorageOptions {
+    /** Returns the options of the command line, by their names without dashes. */
+    Map<String, String> given();
+
+    /** Returns the absolute mount point of the volume whose agent has the credentials; null if it is not known. */
+    @Nullable
+    String mountPoint();
+}

@@ -1,0 +1,71 @@
+package org.scoutfs.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the launcher script with a Java that only prints its arguments. */
+class LauncherClassPathTest {
+    @TempDir
+    private Path tree;
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(tree.resolve(name).getParent());
+        return Files.writeString(tree.resolve(name), text);
+    }
+
+    private String launch(String command) throws IOException, InterruptedException {
+        List<String> words =
+                new ArrayList<>(List.of("bash", tree.resolve("scoutfs").toString()));
+        words.addAll(List.of(command.split(" ")));
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("SCOUTFS_"));
+        builder.environment().put("SCOUTFS_JAVA_HOME", tree.resolve("java").toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    /** An archive of classes that was made with more jars would be of no use to the other commands. */
+    @ParameterizedTest
+    @CsvSource({
+        "archive run, true",
+        "status, true",
+        "top, true",
+        "metrics, true",
+        "tape list, true",
+        "support, true",
+        "scrub /mnt, true",
+        "other s3://b, true",
+        "df, false",
+        "stat status, false"
+    })
+    void commandsThatOpenStoresGetTheLibraryAndOnlyReadTheClassArchive(String command, boolean buckets)
+            throws IOException, InterruptedException {
+        Files.copy(Path.of("..", "scoutfs"), tree.resolve("scoutfs"));
+        write("java/release", "JAVA_VERSION=\"25\"\n");
+        Files.setPosixFilePermissions(
+                write("java/bin/java", "#!/bin/sh\necho \"$@\"\n"), PosixFilePermissions.fromString("rwx------"));
+        for (String jar : List.of("scoutfs-app-1.jar", "lib/a.jar", "lib/s3/s3.jar")) {
+            write("app/target/" + jar, "");
+        }
+        String first = launch(command);
+        assertThat(first.contains("lib/s3/s3.jar")).isEqualTo(buckets);
+        assertThat(first.contains("AutoCreateSharedArchive")).isEqualTo(!buckets);
+
+        write("app/target/scoutfs.jsa", "");
+        String later = launch(command);
+        assertThat(later).contains("-XX:SharedArchiveFile=");
+        assertThat(later.contains("AutoCreateSharedArchive")).isEqualTo(!buckets);
+    }
+}

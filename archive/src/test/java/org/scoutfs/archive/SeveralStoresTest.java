@@ -151,6 +151,7 @@ class SeveralStoresTest {
         Files.delete(pack());
         verifier = f.verifier(packed, List.of(files, packed), true);
         verifier.verify(ino);
+        verifier.finish();
         assertThat(verifier.damaged()).isZero();
         Files.delete(object());
         stage();

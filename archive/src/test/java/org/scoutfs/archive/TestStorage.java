@@ -34,6 +34,9 @@ public final class TestStorage {
     public volatile Predicate<String> cold = _ -> false;
 
     public volatile Predicate<String> unreadable = _ -> false;
+    /** Goes into the checksums: with another value, all objects seem to have been copied by the server. */
+    public volatile String key = "";
+
     public volatile long maxBytes = Long.MAX_VALUE;
     public volatile boolean durable = true;
 
@@ -97,7 +100,7 @@ public final class TestStorage {
     }
 
     private String checksum(String name) throws IOException {
-        return Integer.toHexString(Arrays.hashCode(directory.get(name)));
+        return key + Integer.toHexString(Arrays.hashCode(directory.get(name)));
     }
 
     private Object withChecksum(String name, ObjectStorage.Upload upload) {

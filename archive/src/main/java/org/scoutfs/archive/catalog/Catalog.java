@@ -15,6 +15,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogSource;
+import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
@@ -210,25 +211,33 @@ public final class Catalog {
         List<CatalogState> damaged = new ArrayList<>();
         for (CatalogState state : states.list()) {
             List<String> found = new ArrayList<>();
-            boolean whole = true;
+            boolean whole;
             try {
-                for (Segment segment : states.segments(state)) {
-                    if (!sound.containsKey(segment)) {
-                        sound.put(segment, verify(segment, found));
-                    }
-                    whole &= sound.get(segment);
-                }
+                whole = areSound(states.segments(state), sound, found);
             } catch (ObjectException e) {
                 found.add(String.valueOf(e.getMessage()));
                 whole = false;
             }
             // else it was pruned meanwhile
-            if (!whole && storage.info(state.name()) != null) {
+            if (!whole && has(state)) {
                 found.forEach(problems);
                 damaged.add(state);
             }
         }
         return damaged;
+    }
+
+    /** @param known the segments that were read before, and whether they are sound */
+    private boolean areSound(List<Segment> some, Map<Segment, Boolean> known, List<String> problems)
+            throws FsException, IOException {
+        boolean all = true;
+        for (Segment segment : some) {
+            if (!known.containsKey(segment)) {
+                known.put(segment, verify(segment, problems));
+            }
+            all &= known.get(segment);
+        }
+        return all;
     }
 
     private boolean verify(Segment segment, List<String> problems) throws FsException, IOException {
@@ -239,6 +248,42 @@ public final class Catalog {
             problems.add(String.valueOf(e.getMessage()));
             return false;
         }
+    }
+
+    /** Receives inodes, each with a state in which it has that form. */
+    @FunctionalInterface
+    public interface StateInodeVisitor {
+        void inode(CatalogState state, long ino, CatalogInode inode) throws FsException, IOException;
+    }
+
+    /**
+     * Gives each inode that exists in some state, in each of its forms and with the latest state that has that form.
+     * Some come more than once. States that are damaged, or are pruned meanwhile, are left out.
+     */
+    public void forEachInode(StateInodeVisitor visitor) throws FsException, IOException {
+        CatalogState[] reading = new CatalogState[1];
+        InodeVisitor ofState = (ino, inode) -> visitor.inode(reading[0], ino, inode);
+        StateInodes inodes = new StateInodes(segments, ofState);
+        Map<Segment, Boolean> sound = new HashMap<>();
+        boolean failed = false;
+        for (CatalogState state : states.list().reversed()) {
+            reading[0] = state;
+            try {
+                List<Segment> own = states.segments(state);
+                // Many states share a damaged segment, and each would be read from its beginning.
+                if (!failed || areSound(own, sound, new ArrayList<>())) {
+                    inodes.readEarlier(state, own);
+                }
+            } catch (ObjectException | CorruptionException e) {
+                failed = true;
+                inodes = new StateInodes(segments, ofState);
+            }
+        }
+    }
+
+    /** Whether a state is still there. Prune removes a state before the contents that only it needs. */
+    public boolean has(CatalogState state) throws IOException {
+        return storage.info(state.name()) != null;
     }
 
     /** Bytes of segments that were written through this object, also by merges. */

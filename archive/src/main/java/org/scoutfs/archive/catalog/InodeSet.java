@@ -80,7 +80,7 @@ public final class InodeSet {
     }
 
     /** The first one that is not less, 0 if there is none. */
-    long next(long from) {
+    public long next(long from) {
         int word = wordOf(from);
         long mask = -1L << from;
         for (Map.Entry<Long, MemorySegment> group :

@@ -55,7 +55,7 @@ final class StateInodes {
         laterSeq = state.seq();
     }
 
-    /** A state before the one that was read last. */
+    /** Reads a state before the one that was read last, or the first one. */
     void readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
         if (Collections.disjoint(own, later) || Long.compareUnsigned(state.seq(), laterSeq) > 0) {
             readAll(state, own, null);

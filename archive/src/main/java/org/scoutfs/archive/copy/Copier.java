@@ -21,11 +21,8 @@ import org.scoutfs.format.Timespec;
 public final class Copier {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    /** From here on the size of an object decides the size of its parts in a bucket, and whether it is taken. */
-    private static final long COUNT_PARTS_FROM_BYTES = 64L << 30;
-
     /** So many zeros are hashed between two checks whether to stop. */
-    private static final long HOLE_STEP_BYTES = 64 * PART;
+    private static final long HOLE_STEP_BYTES = ObjectWriter.HOLE_STEP_PARTS * PART;
 
     private final ArchiveStore store;
     private final BooleanSupplier stop;
@@ -96,16 +93,20 @@ public final class Copier {
         }
     }
 
-    /** A huge sparse file is a small object. */
+    /**
+     * Counts the parts with data where that matters: a huge sparse file is a small object, and a file that is mostly
+     * holes may have them within its parts.
+     */
     private static FileVersion counted(FileVersion file, VolumeFile contents) throws FsException {
-        if (file.size() < COUNT_PARTS_FROM_BYTES || file.holeBytes() < PART) {
+        if (file.holeBytes() < (file.size() < FileVersion.HUGE_BYTES ? file.size() / 2 : PART)) {
             return file;
         }
         long stored = 0;
         for (long at = 0; at < file.size(); ) {
             long hole = hole(contents, at, file.size());
-            stored += hole == 0 ? PART : 0;
-            at += hole == 0 ? Math.min(PART, file.size() - at) : hole;
+            long data = hole == 0 ? Math.min(PART, file.size() - at) : 0;
+            stored += data;
+            at += hole + data;
         }
         return new FileVersion(file.ino(), file.version(), file.size(), file.holeBytes(), file.mtime(), stored);
     }
@@ -113,39 +114,24 @@ public final class Copier {
     /**
      * Copies an object of another store.
      *
+     * @param state of the file now, which may know of holes that the object has as zeros
      * @return null if it is to stop
      */
-    public @Nullable Place copy(long ino, Sources.Source source, Timespec mtime) throws IOException {
-        Copied copy = copyWithSum(ino, source, mtime);
-        return copy == null ? null : copy.place();
-    }
-
-    /** As {@link #copy(long, Sources.Source, Timespec)}. */
-    public @Nullable Copied copyWithSum(long ino, Sources.Source source, Timespec mtime) throws IOException {
+    public @Nullable Copied copyWithSum(long ino, Sources.Source source, Timespec mtime, VolumeFile.State state)
+            throws IOException {
         StoredObject object = source.object();
+        long size = object.size();
         long stored = object.storedBytes();
-        FileVersion version =
-                new FileVersion(ino, source.version(), object.size(), object.size() - stored, mtime, stored);
-        try (Arena arena = Arena.ofConfined();
-                ObjectWriter writer = store.write(version)) {
-            boolean summed = ContentsSum.isAffordable(object.size(), version.holeBytes(), false);
-            if (summed) {
+        long data = object.dataBytes();
+        if (state.version() == source.version() && state.size() == size) {
+            data = Math.min(data, (state.online() + state.offline()) * VolumeFile.BLOCK);
+        }
+        try (ObjectWriter writer =
+                store.write(new FileVersion(ino, source.version(), size, size - data, mtime, stored))) {
+            if (ContentsSum.isAffordable(size, size - stored, false)) {
                 writer.beginSum();
             }
-            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
-            for (long part = 0; part < object.endPart(); ) {
-                if (stop.getAsBoolean()) {
-                    return null;
-                }
-                long next = Math.min(object.nextStored(part), summed ? part + HOLE_STEP_BYTES / PART : Long.MAX_VALUE);
-                if (next > part) {
-                    writer.hole((next == object.endPart() ? object.size() : next * PART) - part * PART);
-                    part = next;
-                } else {
-                    writer.part(object.readPart(part++, buffer));
-                }
-            }
-            return new Copied(writer.finish(), writer.sha256());
+            return writer.addAll(object, stop) ? new Copied(writer.finish(), writer.sha256()) : null;
         }
     }
 

@@ -247,7 +247,7 @@ final class FileArchiver {
                         source.object().readPart(0, MemorySegment.ofArray(new byte[(int) state.size()]));
                 return Result.packed(ino, state, PackWriter.encode(Copier.version(ino, state), contents));
             }
-            copy = copier.copyWithSum(ino, source, state.mtime());
+            copy = copier.copyWithSum(ino, source, state.mtime(), state);
         } catch (IOException e) {
             return refused(ino, state, e);
         }

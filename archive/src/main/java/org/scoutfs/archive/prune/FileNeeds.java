@@ -67,6 +67,18 @@ final class FileNeeds {
         }
     }
 
+    /** Whether the volume is known to have no such inode any more. */
+    boolean isRemoved(long ino) throws FsException {
+        try {
+            return !exists(ino);
+        } catch (FsException e) {
+            if (!volume.isAlive()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     /** Also without a name. */
     private boolean exists(long ino) throws FsException {
         if (Long.divideUnsigned(ino, GROUP) != groupNumber) {
@@ -135,9 +147,12 @@ final class FileNeeds {
         if (named == null || !record.object().equals(packed.name())) {
             return false;
         }
-        // If the record leads nowhere, a list of moves is lost, and this may be the only copy.
+        // If the record does not lead to its contents, a list of moves is lost or damaged, and this may be the only
+        // copy.
         return named.equals(packed.in())
-                || named.isInPack() && (chains.from(named).contains(packed.in()) || !chains.leadsToPack(named));
+                || named.isInPack()
+                        && (chains.from(named).contains(packed.in())
+                                || !chains.leadsTo(named, StateNeeds.digest(packed.name())));
     }
 
     /** Whether a repair may be about to put this copy in the place of a record's. Repairs write no packs. */

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.prune;
 
 import java.io.IOException;
+import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 

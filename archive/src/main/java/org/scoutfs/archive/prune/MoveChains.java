@@ -2,24 +2,36 @@ package org.scoutfs.archive.prune;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.Place;
 
 /** Follows the lists of {@link MovedObjects}, and remembers those that were read last. One thread. */
 final class MoveChains {
     private static final int MAX_LISTS = 32;
+    private static final int MAX_INDEXES = 8;
 
     private final ArchiveStore store;
     private final SequencedMap<String, Pack> packs = new LinkedHashMap<>(MAX_LISTS, 0.75f, true);
 
-    private record Pack(boolean exists, SortedMap<Long, Place.Part> moved) {}
+    /**
+     * For packs that contents have moved to: the first digits of the digest at each place. Empty if there is no index.
+     */
+    private final SequencedMap<String, Map<Place.Part, String>> indexes = new LinkedHashMap<>(MAX_INDEXES, 0.75f, true);
+
+    private record Pack(ObjectStorage.@Nullable Info info, SortedMap<Long, Place.Part> moved) {}
 
     MoveChains(ArchiveStore store) {
         this.store = store;
@@ -28,7 +40,7 @@ final class MoveChains {
     private Pack pack(String name) throws IOException {
         Pack pack = packs.get(name);
         if (pack == null) {
-            pack = new Pack(store.storage().info(name) != null, read(name));
+            pack = new Pack(store.storage().info(name), read(name));
             packs.put(name, pack);
             if (packs.size() > MAX_LISTS) {
                 packs.pollFirstEntry();
@@ -65,15 +77,53 @@ final class MoveChains {
     /** Whether a reader that begins at a place finds a pack. */
     boolean leadsToPack(Place.Part first) throws IOException {
         for (Place.Part part : from(first)) {
-            if (pack(part.object()).exists) {
+            if (pack(part.object()).info != null) {
                 return true;
             }
         }
         return false;
     }
 
+    /**
+     * Whether a reader that begins at a place finds certain contents. A damaged list may lead to a pack, but to other
+     * bytes in it: the pack's index shows that.
+     *
+     * @param digest of the contents, as {@link StateNeeds#digest} has it
+     */
+    boolean leadsTo(Place.Part first, String digest) throws IOException {
+        for (Place.Part part : from(first)) {
+            ObjectStorage.Info pack = pack(part.object()).info;
+            if (pack != null) {
+                Map<Place.Part, String> index = part.equals(first) ? Map.of() : index(pack);
+                return index.isEmpty() || digest.equals(index.get(part));
+            }
+        }
+        return false;
+    }
+
+    private Map<Place.Part, String> index(ObjectStorage.Info pack) throws IOException {
+        Map<Place.Part, String> known = indexes.get(pack.name());
+        if (known != null) {
+            return known;
+        }
+        Map<Place.Part, String> index = new HashMap<>();
+        try {
+            PackIndex.read(store.storage(), pack)
+                    .forEach(place -> index.put(Objects.requireNonNull(place.in()), StateNeeds.digest(place.name())));
+        } catch (IOException e) {
+            // The sweep reports such a pack. Nothing speaks against the list.
+            store.checkPresent();
+        }
+        indexes.put(pack.name(), index);
+        if (indexes.size() > MAX_INDEXES) {
+            indexes.pollFirstEntry();
+        }
+        return index;
+    }
+
     /** After packs or lists have changed. */
     void forget() {
         packs.clear();
+        indexes.clear();
     }
 }

@@ -1,6 +1,8 @@
 package org.scoutfs.archive.prune;
 
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -12,7 +14,9 @@ import org.scoutfs.error.FsException;
 
 /** Finds the control data of objects that are gone, and what killed writers have left. One thread. */
 final class Orphans {
-    static final String TEMPORARIES = "tmp/";
+    private static final String TEMPORARIES = "tmp/";
+    /** For so long an agent may be about to publish a state that names an object which was given up. */
+    private static final long GIVEN_UP_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final Pattern FOLDER = Pattern.compile("objects/\\p{XDigit}+/\\p{XDigit}+");
 
@@ -78,6 +82,18 @@ final class Orphans {
                 deletions.addUncounted(list);
             }
         });
+    }
+
+    /** The note about an object that was given up stays as long as a state names that object. */
+    void removeGivenUpNotes(StateNeeds states, long now) throws FsException, IOException {
+        StateNeeds.Cursor named = states.cursor();
+        for (Map.Entry<String, ObjectStorage.Info> note :
+                store.givenUp().notes().entrySet()) {
+            if (now - note.getValue().modifiedSeconds() >= GIVEN_UP_SECONDS && !named.needs(note.getKey())) {
+                deletions.addUncounted(note.getValue());
+            }
+        }
+        deletions.flush();
     }
 
     private static boolean leadsToPack(String pack, MoveChains chains) throws IOException {

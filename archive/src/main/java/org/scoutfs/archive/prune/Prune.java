@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogPruner;
 import org.scoutfs.archive.catalog.Pruned;
@@ -115,22 +115,13 @@ public final class Prune {
 
     /** The time of the store's clock; of a store that takes no object, the latest time that it is known to have had. */
     private long storeSeconds() throws IOException {
-        ObjectStorage storage = store.storage();
-        String probe = Orphans.TEMPORARIES + "clock-"
-                + HexFormat.of().toHexDigits(host.random().nextLong());
-        try {
-            storage.put(probe, new byte[0]);
-            ObjectStorage.Info written = storage.info(probe);
-            storage.delete(List.of(probe));
-            if (written != null) {
-                return written.modifiedSeconds();
-            }
-        } catch (IOException e) {
-            store.checkPresent();
+        OptionalLong now = store.clockSeconds();
+        if (now.isPresent()) {
+            return now.getAsLong();
         }
         long[] latest = {0};
         for (String folder : List.of("status/", "catalog/", PackWriter.PREFIX, LargeName.PREFIX)) {
-            storage.forEach(folder, object -> {
+            store.storage().forEach(folder, object -> {
                 latest[0] = Math.max(latest[0], object.modifiedSeconds());
                 return true;
             });
@@ -177,7 +168,8 @@ public final class Prune {
             FileNeeds files = new FileNeeds(volume, store, chains, report, now);
             Repacker repacker = new Repacker(store, deletions, report, now, options.dryRun(), alone);
             try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
-                Sweep sweep = new Sweep(store, needs, files, next, unindexed, deletions, repacker, report);
+                FullStore full = new FullStore(store, files, report, options);
+                Sweep sweep = new Sweep(store, needs, files, next, unindexed, deletions, repacker, full, report);
                 if (store.isTape()) {
                     try (TapeSweep tapes = new TapeSweep(store, store.deadCopies(), sweep, report, memoryBytes)) {
                         tapes.run(cutOff, besideAgent ? now : 0, deletions, options.dryRun());
@@ -192,6 +184,7 @@ public final class Prune {
             if (lock.isTaken()) {
                 orphans.removeTables();
                 orphans.removeMoveLists(needs, chains);
+                orphans.removeGivenUpNotes(needs, now);
             }
         }
     }
@@ -217,6 +210,11 @@ public final class Prune {
         }
         if (store.isTape() && result.bytes > 0) {
             report.line("the bytes stay on the cartridges until 'scoutfs tape repack' leaves them out");
+        }
+        if (result.objects == 0 && options.keepStatesSeconds() > 0 && !store.isTape() && store.isFull()) {
+            report.line(
+                    "the store is full, and all its contents are young or needed; with --min-age 0 and --keep-states 0"
+                            + " prune gives up the past, and removes the copies of all removed files");
         }
         String why = result.objects + result.moved + pruned.bytes() == 0
                 ? ""

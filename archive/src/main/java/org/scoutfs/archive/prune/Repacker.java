@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -13,8 +14,10 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
@@ -30,9 +33,6 @@ final class Repacker {
     static final int SMALL_PACKS = 16;
 
     private static final int MAX_OBJECTS = 16_000;
-
-    /** An agent that has reported within this time may still run. */
-    private static final long REPORTED_SECONDS = 3600;
 
     private final ArchiveStore store;
     private final Deletions deletions;
@@ -79,10 +79,12 @@ final class Repacker {
         this.mode = allowed ? Mode.UNCHECKED : Mode.OFF;
     }
 
+    private static Place.Part part(Place place) {
+        return Objects.requireNonNull(place.in());
+    }
+
     static long bytes(List<Place> places) {
-        return places.stream()
-                .mapToLong(place -> PackedCopies.part(place).bytes())
-                .sum();
+        return places.stream().mapToLong(place -> part(place).bytes()).sum();
     }
 
     /** @param hasMoved whether a prune was killed after it had written the pack's list of moves */
@@ -110,8 +112,7 @@ final class Repacker {
         if (mode == Mode.UNCHECKED) {
             mode = Mode.ON;
             for (AgentStatuses.Status status : store.statuses().list()) {
-                if (now - status.modifiedSeconds() < REPORTED_SECONDS
-                        && !status.values().containsKey(AgentStatuses.KNOWS)) {
+                if (status.mayStillRun(now) && !status.knows(ArchiveStore.MOVES_VERSION)) {
                     report.line("packs are not repacked: the agent " + status.agent() + " is of an earlier release and"
                             + " would not find their contents; upgrade it, and prune again an hour later");
                     mode = Mode.OFF;
@@ -127,17 +128,14 @@ final class Repacker {
             SortedMap<Long, Place.Part> moved = store.moved().read(pack.info.name());
             List<Place> copies = new ArrayList<>();
             for (Place place : pack.needed) {
-                Place.Part to = moved.get(PackedCopies.part(place).offset());
+                Place.Part to = moved.get(part(place).offset());
                 if (to == null || to.object().equals(pack.info.name())) {
                     return false;
                 }
                 copies.add(new Place(place.name(), to));
             }
-            PackedCopies.read(store.storage(), copies);
-            if (!dryRun) {
-                store.moved().makeDurable(pack.info.name());
-            }
-            return true;
+            SmallObjects.readExactly(store.storage(), copies);
+            return dryRun || store.moved().confirm(pack.info.name(), moved);
         } catch (IOException e) {
             store.checkPresent();
             return false;
@@ -172,7 +170,7 @@ final class Repacker {
     }
 
     private List<Pack> announce(List<Pack> packs) {
-        if (store.version() < ArchiveStore.VERSION && !announced) {
+        if (store.version() < ArchiveStore.MOVES_VERSION && !announced) {
             report.line("would raise" + raising());
         }
         announced = true;
@@ -180,7 +178,7 @@ final class Repacker {
     }
 
     private String raising() {
-        return " the store " + store.location() + " to version " + ArchiveStore.VERSION
+        return " the store " + store.location() + " to version " + ArchiveStore.MOVES_VERSION
                 + " for repacking: earlier releases refuse it then";
     }
 
@@ -210,21 +208,30 @@ final class Repacker {
     private List<Pack> writeLists(List<Pack> copied, List<Place> places) throws FsException, IOException {
         // another prune that has taken over may have written these lists, and removed the new pack
         deletions.check();
-        if (store.version() < ArchiveStore.VERSION) {
-            store.raiseVersion(ArchiveStore.VERSION);
+        if (store.version() < ArchiveStore.MOVES_VERSION) {
+            store.raiseVersion(ArchiveStore.MOVES_VERSION);
             report.line("raised" + raising());
         }
         Iterator<Place> to = places.iterator();
+        Map<String, SortedMap<Long, Place.Part>> lists = new HashMap<>();
         for (Pack pack : copied) {
             SortedMap<Long, Place.Part> moved = new TreeMap<>();
-            pack.needed.forEach(from -> moved.put(PackedCopies.part(from).offset(), PackedCopies.part(to.next())));
+            pack.needed.forEach(from -> moved.put(part(from).offset(), part(to.next())));
             store.moved().write(pack.info.name(), moved);
+            lists.put(pack.info.name(), moved);
         }
         try {
+            List<Pack> listed = new ArrayList<>();
             for (Pack pack : copied) {
-                store.moved().makeDurable(pack.info.name());
+                String name = pack.info.name();
+                if (store.moved().confirm(name, Objects.requireNonNull(lists.get(name)))) {
+                    listed.add(pack);
+                } else {
+                    report.problem(report.where(name) + " stays, since " + report.where(MovedObjects.PREFIX + name)
+                            + " did not read back as it was written; check the store, and prune again");
+                }
             }
-            return copied;
+            return listed;
         } catch (RejectedObjectException e) {
             mode = Mode.OFF;
             report.problem("packs are not repacked: " + e.getMessage());
@@ -234,7 +241,7 @@ final class Repacker {
 
     /** Leaves out the packs that cannot be read. */
     private void write(List<Pack> packs, List<Pack> copied, List<Place> places) throws IOException {
-        try (PackWriter writer = store.newPack(now)) {
+        try (PackWriter writer = store.newFullerPack(now)) {
             for (Pack pack : packs) {
                 List<PackWriter.Encoded> copies = read(pack);
                 for (PackWriter.Encoded copy : copies) {
@@ -253,7 +260,7 @@ final class Repacker {
     /** None if one of them cannot be read. */
     private List<PackWriter.Encoded> read(Pack pack) throws IOException {
         try {
-            return PackedCopies.read(store.storage(), pack.needed);
+            return SmallObjects.readExactly(store.storage(), pack.needed);
         } catch (ColdObjectException e) {
             // some classes do not show in a listing
             return List.of();
@@ -267,6 +274,6 @@ final class Repacker {
 
     private void verify(List<Place> places) throws IOException {
         store.storage().makeDurable(places.getFirst().object());
-        PackedCopies.read(store.storage(), places);
+        SmallObjects.readExactly(store.storage(), places);
     }
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.MovedObjects;
@@ -26,7 +27,8 @@ final class StateNeeds implements AutoCloseable {
     private final SortedLines moved;
 
     /**
-     * Digests of contents whose place leads to no pack. Its list may be damaged, and another pack have the only copy.
+     * Digests of contents whose place does not lead to them. Its list may be damaged, and another pack have the only
+     * copy.
      */
     private final Set<String> lost = new HashSet<>();
 
@@ -52,7 +54,8 @@ final class StateNeeds implements AutoCloseable {
         return object + " " + HexFormat.of().toHexDigits(offset) + " ";
     }
 
-    private static String digest(ObjectName name) {
+    /** Returns enough of the digest of some contents to tell them from others. */
+    static String digest(ObjectName name) {
         return name.digest().substring(0, DIGEST_DIGITS);
     }
 
@@ -70,7 +73,7 @@ final class StateNeeds implements AutoCloseable {
                 for (Place.Part part : chains.from(first)) {
                     moved.add(key(part.object(), part.offset()));
                 }
-                found = chains.leadsToPack(first);
+                found = chains.leadsTo(first, words[2]);
             }
             if (!found && lost.size() < MAX_LOST) {
                 lost.add(words[2]);

@@ -35,6 +35,7 @@ final class Sweep {
     private final UnindexedPacks unindexed;
     private final Deletions deletions;
     private final Repacker repacker;
+    private final FullStore full;
     private final Report report;
 
     /** Copies that stay only for the agent's next state. */
@@ -48,6 +49,7 @@ final class Sweep {
             UnindexedPacks unindexed,
             Deletions deletions,
             Repacker repacker,
+            FullStore full,
             Report report)
             throws IOException {
         this.store = store;
@@ -58,6 +60,7 @@ final class Sweep {
         this.unindexed = unindexed;
         this.deletions = deletions;
         this.repacker = repacker;
+        this.full = full;
         this.report = report;
     }
 
@@ -67,14 +70,10 @@ final class Sweep {
         contents.forEach(object -> {
             boolean old = object.modifiedSeconds() <= cutOff;
             LargeName name = LargeName.parse(object.name());
-            if (name != null) {
-                if (!old
-                        || named.needs(object.name())
-                        || isNeeded(new Copy(name.ino(), name.version(), object, null))) {
-                    report.kept(1);
-                } else {
-                    deletions.add(object, 1);
-                }
+            if (name != null && old) {
+                own(object, name);
+            } else if (name != null) {
+                report.kept(1);
             } else if (old && PACK.matcher(object.name()).matches()) {
                 pack(object, moved.contains(MovedObjects.PREFIX + object.name()));
             } else if (old && object.name().equals(PROBE)) {
@@ -83,7 +82,19 @@ final class Sweep {
         });
         deletions.flush();
         repacker.finish();
+        full.reportGivenUp();
         reportWaiting();
+    }
+
+    private void own(ObjectStorage.Info object, LargeName name) throws FsException, IOException {
+        long waitingBefore = waiting;
+        boolean needed = named.needs(object.name()) || isNeeded(new Copy(name.ino(), name.version(), object, null));
+        if (!needed || full.givesUp(object, List.of(name.ino()))) {
+            waiting = waitingBefore;
+            deletions.add(object, 1);
+        } else {
+            report.kept(1);
+        }
     }
 
     /** For copies on tape, which are asked for in the order of their origins. */
@@ -116,6 +127,7 @@ final class Sweep {
         if (index == null) {
             return;
         }
+        long waitingBefore = waiting;
         List<Place> needed = new ArrayList<>();
         for (Place place : index) {
             ObjectName name = place.name();
@@ -125,12 +137,22 @@ final class Sweep {
                 needed.add(place);
             }
         }
-        report.kept(needed.size());
-        if (needed.isEmpty()) {
+        if (needed.isEmpty() || givesUp(pack, needed)) {
+            waiting = waitingBefore;
             deletions.add(pack, index.size());
-        } else if (!pack.cold()) {
+            return;
+        }
+        report.kept(needed.size());
+        if (!pack.cold()) {
             repacker.offer(new Repacker.Pack(pack, needed, index.size(), Repacker.bytes(index)), hasMoved);
         }
+    }
+
+    /** No reader of contents whose list of moves is lost would find the note about this pack. */
+    private boolean givesUp(ObjectStorage.Info pack, List<Place> needed) throws FsException, IOException {
+        return needed.stream().noneMatch(place -> states.isLost(place.name()))
+                && full.givesUp(
+                        pack, needed.stream().map(place -> place.name().ino()).toList());
     }
 
     /** Null if there is none; the pack is decided then. */

@@ -13,9 +13,12 @@
  *   <li>any of this is unknown.
  * </ul>
  *
+ * <p>In a full store, {@code FullStore} may give up the copies of removed files that only the latest or the next state
+ * keeps.
+ *
  * <p>Before each deletion the volume is synced: a power failure cannot bring back a record that was seen to be gone.
- * Repacking changes no record. The new pack is durable and read back, then the list in {@code moved/} is written, then
- * the old pack is deleted. A kill at any step loses nothing.
+ * Repacking changes no record. The new pack is durable and read back, then the list in {@code moved/} is written and
+ * read back, then the old pack is deleted. A kill at any step loses nothing.
  *
  * <p>On tape nothing is deleted: {@code TapeSweep} notes what repack may leave out, after the same guards.
  *

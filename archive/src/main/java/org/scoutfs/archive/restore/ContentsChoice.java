@@ -15,6 +15,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
@@ -147,7 +148,7 @@ public final class ContentsChoice {
                 store.inspect(copy.record.place());
             }
             return false;
-        } catch (ColdObjectException e) {
+        } catch (ColdObjectException | RewrittenObjectException e) {
             return false;
         } catch (ObjectException e) {
             return true;

@@ -146,7 +146,7 @@ public record ArchiveProgress(
     private static Map<ArchiveTrouble, String> troubles(
             ArchiveStore store, List<Map<String, String>> reported, long nowSeconds) throws IOException {
         Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
-        if (store.storage().isFull()) {
+        if (store.isFull()) {
             found.put(ArchiveTrouble.STORE, "no space is left in it");
         }
         SortedSet<Long> damaged = store.damage().inos();

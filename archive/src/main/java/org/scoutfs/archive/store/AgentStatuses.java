@@ -21,6 +21,9 @@ public final class AgentStatuses {
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
+    /** An agent that has reported within this time may still run. */
+    private static final long REPORTED_SECONDS = 3600;
+
     private final ObjectStorage storage;
     private final RecentUses uses;
 
@@ -38,6 +41,17 @@ public final class AgentStatuses {
                     .map(line -> line.split(" ", 2))
                     .forEach(words -> values.putIfAbsent(words[0], words[words.length - 1]));
             return values;
+        }
+
+        /** Whether the agent can work with a store of some version, from version 4 on. */
+        public boolean knows(int version) {
+            String latest = values().getOrDefault(KNOWS, "");
+            return latest.matches("\\d{1,9}") && Integer.parseInt(latest) >= version;
+        }
+
+        /** @param nowSeconds by the clock of the store */
+        public boolean mayStillRun(long nowSeconds) {
+            return nowSeconds - modifiedSeconds < REPORTED_SECONDS;
         }
     }
 

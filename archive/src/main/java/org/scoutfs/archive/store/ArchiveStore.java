@@ -7,8 +7,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -32,7 +35,10 @@ public final class ArchiveStore implements AutoCloseable {
     public static final int PART_BYTES = 4 << 20;
 
     /** The latest version of stores in directories and buckets. */
-    public static final int VERSION = StoreMark.CURRENT;
+    public static final int VERSION = StoreMark.BLOCKS;
+
+    /** The first version in which contents may have {@linkplain MovedObjects moved}. */
+    public static final int MOVES_VERSION = StoreMark.CURRENT;
 
     /** In stores of version 1 and 2. Later ones add their id, so that a file can be in several. */
     public static final String RECORD = "scoutfs.hide.archive";
@@ -49,6 +55,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final RecentUses uses;
     private final AgentStatuses statuses;
     private final DamageNotes damage;
+    private final Reserve reserve;
     private volatile StoreMark mark;
 
     /** Opens the place that a mark names for the contents. */
@@ -57,7 +64,8 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage storage, StoreMark mark, String process) {
+    private ArchiveStore(ObjectStorage storage, StoreMark mark, String process, Reserve reserve) {
+        this.reserve = reserve;
         this.storage = storage;
         this.mark = mark;
         this.process = process;
@@ -70,9 +78,18 @@ public final class ArchiveStore implements AutoCloseable {
         if (tape != null) {
             this.layout = new TapeLayout(tape, storage.location(), mark.id());
         } else if (mark.version() < StoreMark.PACKED && root != null) {
-            this.layout = new FileLayout(storage, root, process, () -> raiseVersion(StoreMark.SPARSE));
+            this.layout = new FileLayout(
+                    storage,
+                    root,
+                    process,
+                    version -> {
+                        raiseVersion(version);
+                        return true;
+                    },
+                    reserve);
         } else {
-            this.layout = new PackedLayout(storage, mark.id(), this::unique, moved);
+            this.layout = new PackedLayout(
+                    storage, mark.id(), this::unique, moved, this::raiseUnlessUnknownToAnAgent, reserve);
         }
     }
 
@@ -88,15 +105,27 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** @param storage is closed with the store */
     public static ArchiveStore open(ObjectStorage storage, Places places, long process) throws IOException {
+        return open(storage, places, process, Reserve::of);
+    }
+
+    /** @param reserves gives the reserve for the storage that has the contents */
+    static ArchiveStore open(
+            ObjectStorage storage, Places places, long process, Function<ObjectStorage, Reserve> reserves)
+            throws IOException {
         StoreMark mark = StoreMark.read(storage);
-        ObjectStorage whole =
-                mark.contents().isEmpty() ? storage : new SplitStorage(storage, places.open(mark.contents()));
-        return new ArchiveStore(whole, mark, Long.toHexString(process));
+        ObjectStorage contents = mark.contents().isEmpty() ? storage : places.open(mark.contents());
+        ObjectStorage whole = mark.contents().isEmpty() ? storage : new SplitStorage(storage, contents);
+        return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents));
     }
 
     /** For questions about a store: contents that are in another place cannot be reached. */
     public static ArchiveStore openControl(ObjectStorage storage, long process) throws IOException {
-        return new ArchiveStore(storage, StoreMark.read(storage), Long.toHexString(process));
+        StoreMark mark = StoreMark.read(storage);
+        return new ArchiveStore(
+                storage,
+                mark,
+                Long.toHexString(process),
+                mark.contents().isEmpty() ? Reserve.of(storage) : Reserve.NONE);
     }
 
     public long id() {
@@ -234,6 +263,7 @@ public final class ArchiveStore implements AutoCloseable {
         String probe = LargeName.PREFIX + "probe";
         try {
             checkPresent();
+            reserve.allow(PackWriter.FILE_BYTES);
             storage.put(probe, new byte[PackWriter.FILE_BYTES]);
             storage.delete(List.of(probe));
             return true;
@@ -242,19 +272,90 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
+    /** Whether the store is known to have no room for more contents. It may still have some for control data. */
+    public boolean isFull() throws IOException {
+        return storage.isFull() || !isTape() && reserve.isReached();
+    }
+
+    /**
+     * Reads the store's clock from an empty object that it writes. Returns nothing if the store takes not even that.
+     */
+    public OptionalLong clockSeconds() throws IOException {
+        String probe = "tmp/clock-" + unique();
+        try {
+            storage.put(probe, new byte[0]);
+            ObjectStorage.Info written = storage.info(probe);
+            storage.delete(List.of(probe));
+            return written == null ? OptionalLong.empty() : OptionalLong.of(written.modifiedSeconds());
+        } catch (IOException e) {
+            checkPresent();
+            return OptionalLong.empty();
+        }
+    }
+
     /** Begins an object for many small files, in a packed store. */
     public PackWriter newPack(long nowSeconds) throws IOException {
-        return new PackWriter(
-                storage,
-                String.format(
-                        Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, unique()));
+        return new PackWriter(storage, packName(nowSeconds), reserve);
+    }
+
+    /**
+     * As {@link #newPack}, for a pack that replaces larger ones. It makes room, so it may use that of the control data.
+     */
+    public PackWriter newFullerPack(long nowSeconds) throws IOException {
+        return new PackWriter(storage, packName(nowSeconds), Reserve.NONE);
+    }
+
+    private String packName(long nowSeconds) {
+        return String.format(Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, unique());
+    }
+
+    /**
+     * Writes a damaged or missing object of its own again, under its name and with its bytes. No record has to change.
+     *
+     * @param source any sound copy of the same contents
+     * @return false if the source has other contents, or another sound object has got that name
+     */
+    public boolean rewrite(Place place, StoredObject source) throws IOException {
+        return !place.isInPack() && layout.rewrite(place, source);
+    }
+
+    /**
+     * As the other, for places in one pack.
+     *
+     * @param sound the objects that belong at these places
+     * @return false if the pack is gone, and an agent runs that would not find them in another one
+     */
+    public boolean rewrite(Map<Place, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
+        return new PackMending(this, sound).run(nowSeconds);
+    }
+
+    /**
+     * Raises the version unless an agent that would then refuse the store has reported lately. Returns whether the
+     * store has it.
+     */
+    boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
+        if (mark.version() >= version) {
+            return true;
+        }
+        List<AgentStatuses.Status> earlier = statuses.list().stream()
+                .filter(status -> !status.knows(version))
+                .toList();
+        // Without a time, each of them may still run.
+        long now = earlier.isEmpty() ? 0 : clockSeconds().orElse(0);
+        if (earlier.stream().anyMatch(status -> status.mayStillRun(now))) {
+            return false;
+        }
+        raiseVersion(version);
+        return true;
     }
 
     /** From here on agents that do not know that version refuse the store, instead of taking objects for damaged. */
     public synchronized void raiseVersion(int version) throws IOException {
         assert version < StoreMark.PACKED == mark.version() < StoreMark.PACKED : "version " + version + " of " + mark;
         if (mark.version() < version) {
-            change(StoreMark.read(storage).withVersion(version));
+            StoreMark now = StoreMark.read(storage);
+            // Another process may have raised it further.
+            change(now.withVersion(Math.max(version, now.version())));
         }
     }
 
@@ -312,14 +413,19 @@ public final class ArchiveStore implements AutoCloseable {
         } catch (IOException e) {
             throw classify(where(place), e);
         }
-        return StoredObject.open(new CheckedBytes(bytes, this), place.name());
+        try {
+            return StoredObject.open(new CheckedBytes(bytes, this), place.name());
+        } catch (DamagedObjectException e) {
+            moved.forget();
+            throw e;
+        }
     }
 
     /**
      * The object of the storage that has some contents now. Reads none of them.
      *
-     * @throws DamagedObjectException if it is missing, has another length than was written, or is cold and has another
-     *     checksum
+     * @throws DamagedObjectException if it is missing, or has another length than was written
+     * @throws RewrittenObjectException if it is cold and has another checksum
      */
     public ObjectStorage.Info inspect(Place place) throws IOException {
         try {
@@ -374,6 +480,14 @@ public final class ArchiveStore implements AutoCloseable {
 
     public MovedObjects moved() {
         return moved;
+    }
+
+    public GivenUpObjects givenUp() {
+        return new GivenUpObjects(storage);
+    }
+
+    public TableCopies tables() {
+        return new TableCopies(this);
     }
 
     public RecentUses uses() {

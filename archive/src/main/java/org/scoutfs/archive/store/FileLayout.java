@@ -1,6 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -38,18 +39,20 @@ final class FileLayout implements Layout {
     private final ObjectStorage storage;
     private final Path root;
     private final String process;
-    private final ObjectWriter.BeforeSparse beforeSparse;
+    private final VersionRaiser versions;
+    private final Reserve reserve;
     private final AtomicLong temporaries = new AtomicLong();
 
     /**
      * @param root the directory of the storage
      * @param process names the temporary files of this process
      */
-    FileLayout(ObjectStorage storage, Path root, String process, ObjectWriter.BeforeSparse beforeSparse) {
+    FileLayout(ObjectStorage storage, Path root, String process, VersionRaiser versions, Reserve reserve) {
         this.storage = storage;
         this.root = root;
         this.process = process;
-        this.beforeSparse = beforeSparse;
+        this.versions = versions;
+        this.reserve = reserve;
     }
 
     @Override
@@ -79,8 +82,15 @@ final class FileLayout implements Layout {
     public ObjectWriter write(FileVersion file) throws IOException {
         Path temporary =
                 root.resolve("tmp").resolve(Leftovers.prefix() + process + ".o" + temporaries.incrementAndGet());
-        Form form = file.holeBytes() < SPARSE_FROM_BYTES ? Form.FULL : Form.SPARSE;
-        return new ObjectWriter(file, form, new Target(temporary), beforeSparse);
+        boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES && versions.raiseTo(StoreMark.SPARSE);
+        return new ObjectWriter(file, sparse ? Form.SPARSE : Form.FULL, new Target(temporary), reserve);
+    }
+
+    @Override
+    public boolean rewrite(Place place, StoredObject source) throws IOException {
+        try (ObjectWriter writer = write(FileVersion.of(place.name(), source))) {
+            return writer.addAll(source, () -> false) && writer.finishAs(place.name());
+        }
     }
 
     @Override
@@ -93,8 +103,8 @@ final class FileLayout implements Layout {
         }
     }
 
-    private DamagedObjectException missing(Place place) {
-        return new DamagedObjectException("object " + NameText.of(path(place.name())) + " is missing");
+    private DamagedObjectException missing(Place place) throws IOException {
+        return new GivenUpObjects(storage).whyMissing(place);
     }
 
     @Override
@@ -149,14 +159,22 @@ final class FileLayout implements Layout {
     private final class Target implements ObjectTarget {
         private final Path temporary;
         private final FileChannel channel;
+        private long length;
 
         Target(Path temporary) throws IOException {
             this.temporary = temporary;
             this.channel = PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         }
 
+        /** Seeks over blocks of zeros, which leaves holes in most file systems. */
         @Override
         public void write(ByteBuffer bytes, long position) throws IOException {
+            length = position + bytes.remaining();
+            DataBlocks.of(MemorySegment.ofBuffer(bytes))
+                    .forEachRun((run, offset) -> writeFully(run.asByteBuffer(), position + offset));
+        }
+
+        private void writeFully(ByteBuffer bytes, long position) throws IOException {
             long at = position;
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);
@@ -165,6 +183,10 @@ final class FileLayout implements Layout {
 
         @Override
         public Place finish(ObjectName name, byte[] table) throws IOException {
+            if (channel.size() < length) {
+                // The footer ends with zeros, which were left out.
+                writeFully(ByteBuffer.allocate(1), length - 1);
+            }
             channel.force(true);
             channel.close();
             Path path = path(name);

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of the object that a file has for itself in a store of version 3 or 4:
+ * The name of the object that a file has for itself in a store of version 3, 4 or 6:
  * {@code objects/HHH/LLL/INO.VERSION.SIZE.MTIME}. An upload goes on under it where a killed agent ended. It does not
  * identify contents: if an object of the name exists, the next one gets a suffix.
  *

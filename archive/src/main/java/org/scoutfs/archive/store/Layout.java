@@ -17,6 +17,16 @@ interface Layout {
     /** Begins an object of its own for a file. */
     ObjectWriter write(FileVersion file) throws IOException;
 
+    /**
+     * Writes an object of its own again, so that the records that name it are true again.
+     *
+     * @param source has the same contents
+     * @return false if that cannot be done
+     */
+    default boolean rewrite(Place place, StoredObject source) throws IOException {
+        return false;
+    }
+
     /** Reads nothing yet, or throws {@link DamagedObjectException} if the object is missing. */
     ObjectBytes open(Place place) throws IOException;
 
@@ -29,6 +39,7 @@ interface Layout {
      * The object of the storage that has these contents now.
      *
      * @throws DamagedObjectException if it is missing, or is not what was written as far as that shows without reading
+     * @throws RewrittenObjectException if it is cold and has another checksum
      */
     ObjectStorage.Info inspect(Place place) throws IOException;
 

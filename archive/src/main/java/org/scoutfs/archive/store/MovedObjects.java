@@ -4,18 +4,22 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
  * Where the objects of a pack went when prune wrote them into a fuller one: {@code moved/PACK}, lines of {@code OFFSET
  * NAME@OFFSET+BYTES}. It is durable before the pack is removed. So no record has to change, in the volume, in its
- * snapshots or in the catalog. All threads.
+ * snapshots or in the catalog. A list that is lost or damaged can be made again from the indexes of the packs. All
+ * threads.
  */
 public final class MovedObjects {
     public static final String PREFIX = "moved/";
@@ -30,6 +34,21 @@ public final class MovedObjects {
     /** The list that was read last: neighbours in a pack are asked for together. */
     private volatile Map.Entry<String, Map<Long, Place.Part>> last = Map.entry("", Map.of());
 
+    /**
+     * Some contents on their way through the lists.
+     *
+     * @param named the place that a record has
+     * @param now the place to which the lists have led so far
+     */
+    public record Located(Place named, Place now) {}
+
+    /** Does something with contents that are expected in one object of the storage. */
+    @FunctionalInterface
+    public interface Attempt {
+        /** Returns false if that object is missing. */
+        boolean succeeds(List<Located> together) throws IOException;
+    }
+
     MovedObjects(ObjectStorage storage) {
         this.storage = storage;
     }
@@ -40,12 +59,29 @@ public final class MovedObjects {
         places.forEach(
                 (offset, to) -> text.append(offset).append(' ').append(to).append('\n'));
         storage.put(PREFIX + pack, text.toString().getBytes(US_ASCII));
+        forget();
+    }
+
+    /** Is called when contents were not where they were sought: another process may repair the list. */
+    void forget() {
         last = Map.entry("", Map.of());
     }
 
-    /** Called before the pack is removed: the list is the only way to its contents then. */
-    public void makeDurable(String pack) throws IOException {
+    /** Adds lines to the list of a pack that is gone, or replaces them. Returns whether the list has changed. */
+    public boolean amend(String pack, SortedMap<Long, Place.Part> places) throws IOException {
+        SortedMap<Long, Place.Part> all = read(pack);
+        if (all.entrySet().containsAll(places.entrySet())) {
+            return false;
+        }
+        all.putAll(places);
+        write(pack, all);
+        return true;
+    }
+
+    /** Is called before the pack is removed: makes the list durable, and returns whether it reads back as expected. */
+    public boolean confirm(String pack, SortedMap<Long, Place.Part> expected) throws IOException {
         storage.makeDurable(PREFIX + pack);
+        return read(pack).equals(expected);
     }
 
     /** By the offsets in the pack; empty if nothing has moved. */
@@ -66,13 +102,64 @@ public final class MovedObjects {
         return places;
     }
 
-    /** Where an object of a pack that is missing went; null if nowhere. */
-    public Place.@Nullable Part next(Place.Part from) throws IOException {
-        Map.Entry<String, Map<Long, Place.Part>> known = last;
-        if (!known.getKey().equals(from.object()) || !known.getValue().containsKey(from.offset())) {
-            known = Map.entry(from.object(), read(from.object()));
-            last = known;
+    /**
+     * Makes an attempt for each object that some places name. Where a pack is missing, it makes further ones for the
+     * packs that the contents have moved to.
+     *
+     * @return the contents that are nowhere, each with the last place at which it was sought
+     */
+    public List<Located> follow(Collection<Place> places, Attempt attempt) throws IOException {
+        List<Located> lost = new ArrayList<>();
+        List<Located> sought =
+                places.stream().map(place -> new Located(place, place)).toList();
+        for (int hops = 0; !sought.isEmpty(); hops++) {
+            List<Located> movedOn = new ArrayList<>();
+            for (List<Located> together : byObject(sought)) {
+                if (attempt.succeeds(together)) {
+                    continue;
+                }
+                Map<Long, Place.Part> list = hops < MAX_HOPS ? listFor(together) : Map.of();
+                for (Located one : together) {
+                    Place.Part to = list.get(offset(one));
+                    if (to == null) {
+                        lost.add(one);
+                    } else {
+                        movedOn.add(new Located(one.named, new Place(one.named.name(), to)));
+                    }
+                }
+            }
+            sought = movedOn;
         }
-        return known.getValue().get(from.offset());
+        if (!lost.isEmpty()) {
+            forget();
+        }
+        return lost;
+    }
+
+    private static Collection<List<Located>> byObject(List<Located> all) {
+        Map<String, List<Located>> groups = new LinkedHashMap<>();
+        all.forEach(one ->
+                groups.computeIfAbsent(one.now.object(), _ -> new ArrayList<>()).add(one));
+        return groups.values();
+    }
+
+    private static long offset(Located one) {
+        Place.Part part = one.now.in();
+        return part == null ? 0 : part.offset();
+    }
+
+    private Map<Long, Place.Part> listFor(List<Located> together) throws IOException {
+        Place first = together.getFirst().now;
+        if (!first.isInPack()) {
+            return Map.of();
+        }
+        Map.Entry<String, Map<Long, Place.Part>> known = last;
+        if (known.getKey().equals(first.object())
+                && together.stream().allMatch(one -> known.getValue().containsKey(offset(one)))) {
+            return known.getValue();
+        }
+        Map<Long, Place.Part> list = read(first.object());
+        last = Map.entry(first.object(), list);
+        return list;
     }
 }

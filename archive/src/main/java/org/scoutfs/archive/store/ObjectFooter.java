@@ -19,16 +19,23 @@ record ObjectFooter(Form form, long size, long ino, long version) {
     /** How an object is laid out. */
     enum Form {
         /** Contents as the file has them, holes included; then a digest for each part. */
-        FULL("SCOUTAR1"),
+        FULL("SCOUTAR1", Digests.BYTES),
         /**
          * Only parts that are no holes, one behind the other; then index and digest of each of them, and how many they
          * are.
          */
-        SPARSE("SCOUTAR2");
+        SPARSE("SCOUTAR2", Long.BYTES + Digests.BYTES),
+
+        /** As {@link #SPARSE}, but parts may be {@link DataBlocks}, so each entry also says where its part ends. */
+        BLOCKS("SCOUTAR3", Long.BYTES + Digests.BYTES + Long.BYTES);
+
+        /** The length of an entry of the table. */
+        final int entryBytes;
 
         private final long magic;
 
-        Form(String magic) {
+        Form(String magic, int entryBytes) {
+            this.entryBytes = entryBytes;
             this.magic = ByteBuffer.wrap(magic.getBytes(StandardCharsets.US_ASCII))
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .getLong();

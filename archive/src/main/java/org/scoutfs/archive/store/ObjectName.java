@@ -4,7 +4,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.format.Timespec;
 
 /**
  * The name of an object: {@code INO.VERSION.DIGEST}, two decimal numbers without a sign and 64 hexadecimal digits.
@@ -60,7 +59,6 @@ public record ObjectName(long ino, long version, String digest) {
 
     /** Whether these are the contents of a file of at most {@link PackWriter#FILE_BYTES}. */
     public boolean isOf(MemorySegment contents) {
-        FileVersion file = new FileVersion(ino, version, contents.byteSize(), 0, Timespec.ZERO);
-        return equals(PackWriter.encode(file, contents).name());
+        return equals(PackWriter.encode(this, contents).name());
     }
 }

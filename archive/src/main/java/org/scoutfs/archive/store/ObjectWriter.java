@@ -2,18 +2,23 @@ package org.scoutfs.archive.store;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /** Writes one object. One thread. Closing it before {@link #finish} leaves nothing behind. */
 public final class ObjectWriter implements AutoCloseable {
+    /** So many parts of zeros are hashed between two checks whether to stop. */
+    public static final int HOLE_STEP_PARTS = 64;
+
     private final FileVersion file;
     private final Form form;
     private final ObjectTarget target;
-    private final BeforeSparse beforeSparse;
+    private final Reserve reserve;
     private final ByteArrayOutputStream table = new ByteArrayOutputStream();
     private long size;
     /** Bytes in the object so far. */
@@ -22,17 +27,11 @@ public final class ObjectWriter implements AutoCloseable {
     private boolean ended;
     private @Nullable ContentsSum sum;
 
-    /** What has to happen before a sparse object can be seen. */
-    @FunctionalInterface
-    interface BeforeSparse {
-        void run() throws IOException;
-    }
-
-    ObjectWriter(FileVersion file, Form form, ObjectTarget target, BeforeSparse beforeSparse) {
+    ObjectWriter(FileVersion file, Form form, ObjectTarget target, Reserve reserve) {
         this.file = file;
         this.form = form;
         this.target = target;
-        this.beforeSparse = beforeSparse;
+        this.reserve = reserve;
     }
 
     /** Has the {@link ContentsSum} computed. Before the first part. */
@@ -53,18 +52,64 @@ public final class ObjectWriter implements AutoCloseable {
             throw new IllegalArgumentException("a part of " + bytes + " bytes");
         }
         boolean zero = Digests.isZero(part);
-        if (zero && (form == Form.SPARSE || bytes == ArchiveStore.PART_BYTES)) {
+        if (zero && (form != Form.FULL || bytes == ArchiveStore.PART_BYTES)) {
             hole(bytes);
             return;
         }
-        if (form == Form.SPARSE) {
+        if (form != Form.FULL) {
             table.writeBytes(number(size / ArchiveStore.PART_BYTES));
         }
         table.writeBytes(sum == null ? Digests.of(part) : sum.addAndDigest(part));
-        if (!zero) {
-            target.write(part.asByteBuffer(), written);
+        if (form == Form.BLOCKS) {
+            writeBlocks(part);
+            table.writeBytes(number(written));
+        } else if (zero) {
+            written += bytes;
+        } else {
+            write(part.asByteBuffer());
         }
-        add(bytes, bytes);
+        add(bytes, 0);
+    }
+
+    private void writeBlocks(MemorySegment part) throws IOException {
+        DataBlocks blocks = DataBlocks.of(part);
+        if (blocks.storedBytes() < part.byteSize()) {
+            blocks.forEachRun((run, _) -> write(run.asByteBuffer()));
+            write(blocks.map());
+        } else {
+            write(part.asByteBuffer());
+        }
+    }
+
+    private void write(ByteBuffer bytes) throws IOException {
+        int count = bytes.remaining();
+        reserve.allow(count);
+        target.write(bytes, written);
+        written += count;
+    }
+
+    /**
+     * Adds all contents of another object.
+     *
+     * @return false if it was told to stop
+     */
+    public boolean addAll(StoredObject source, BooleanSupplier stop) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, source.size()));
+            for (long part = 0; part < source.endPart(); ) {
+                if (stop.getAsBoolean()) {
+                    return false;
+                }
+                long next = Math.min(source.nextStored(part), sum == null ? Long.MAX_VALUE : part + HOLE_STEP_PARTS);
+                if (next > part) {
+                    hole((next == source.endPart() ? source.size() : next * ArchiveStore.PART_BYTES) - size);
+                    part = next;
+                } else {
+                    part(source.readPart(part++, buffer));
+                }
+            }
+            return true;
+        }
     }
 
     /** Adds zeros: whole parts, or all up to the end of the file. */
@@ -75,7 +120,7 @@ public final class ObjectWriter implements AutoCloseable {
         if (sum != null) {
             sum.addZeros(bytes);
         }
-        if (form == Form.SPARSE) {
+        if (form != Form.FULL) {
             add(bytes, 0);
             return;
         }
@@ -104,17 +149,36 @@ public final class ObjectWriter implements AutoCloseable {
 
     /** Makes the object durable. */
     public Place finish() throws IOException {
-        if (form == Form.SPARSE) {
-            table.writeBytes(number(table.size() / PartTable.Sparse.ENTRY_BYTES));
-            beforeSparse.run();
+        byte[] end = endTable();
+        return finish(name(end), end);
+    }
+
+    /** As {@link #finish()}, but only if the object has a certain name. Returns whether it has. */
+    boolean finishAs(ObjectName name) throws IOException {
+        byte[] end = endTable();
+        boolean same = name(end).equals(name);
+        if (same) {
+            finish(name, end);
+        }
+        return same;
+    }
+
+    private byte[] endTable() {
+        if (form != Form.FULL) {
+            table.writeBytes(number(table.size() / form.entryBytes));
         }
         table.writeBytes(new ObjectFooter(form, size, file.ino(), file.version()).bytes());
-        byte[] whole = table.toByteArray();
-        target.write(ByteBuffer.wrap(whole), written);
-        return target.finish(
-                new ObjectName(
-                        file.ino(), file.version(), Digests.hex(Digests.sha256().digest(whole))),
-                whole);
+        return table.toByteArray();
+    }
+
+    private ObjectName name(byte[] end) {
+        return new ObjectName(
+                file.ino(), file.version(), Digests.hex(Digests.sha256().digest(end)));
+    }
+
+    private Place finish(ObjectName name, byte[] end) throws IOException {
+        write(ByteBuffer.wrap(end));
+        return target.finish(name, end);
     }
 
     @Override

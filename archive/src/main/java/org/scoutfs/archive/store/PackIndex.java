@@ -72,6 +72,11 @@ public final class PackIndex {
                 // the pack has the same index
             }
         }
+        return readFromPack(storage, pack);
+    }
+
+    /** As {@link #read}, without the copy. */
+    static List<Place> readFromPack(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         if (pack.cold()) {
             throw new ColdObjectException(pack.name(), 0, 0);
         }

@@ -63,7 +63,6 @@ final class PackSearch {
         }
         ObjectStorage.Info latest =
                 Collections.max(objects, Comparator.comparingLong(ObjectStorage.Info::modifiedSeconds));
-        Place.Part part = new Place.Part(latest.name(), 0, latest.bytes());
-        return new Place(StoredObject.name(layout.open(part), ino, version), part);
+        return layout.identify(latest, ino, version);
     }
 }

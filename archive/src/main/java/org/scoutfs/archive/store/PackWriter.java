@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.format.Timespec;
 
 /**
  * Writes many small objects into one object of the storage, a pack. One thread, but for {@link #encode}. What was added
@@ -32,9 +33,11 @@ public final class PackWriter implements AutoCloseable {
     private final String name;
     private final ObjectStorage.Upload upload;
     private final List<Place> objects = new ArrayList<>();
+    private final Reserve reserve;
     private long written;
 
-    PackWriter(ObjectStorage storage, String name) throws IOException {
+    PackWriter(ObjectStorage storage, String name, Reserve reserve) throws IOException {
+        this.reserve = reserve;
         this.storage = storage;
         this.name = name;
         this.upload = storage.create(name, MAX_BYTES);
@@ -67,8 +70,14 @@ public final class PackWriter implements AutoCloseable {
         return new Encoded(new ObjectName(file.ino(), file.version(), Digests.hex(table.digest())), bytes);
     }
 
+    /** As the other, for the inode and the version of a name. The result has that name only if the contents are its. */
+    public static Encoded encode(ObjectName name, MemorySegment contents) {
+        return encode(new FileVersion(name.ino(), name.version(), contents.byteSize(), 0, Timespec.ZERO), contents);
+    }
+
     /** @return where it will be */
     public Place add(Encoded object) throws IOException {
+        reserve.allow(object.bytes.length);
         upload.write(ByteBuffer.wrap(object.bytes));
         Place place = new Place(object.name, new Place.Part(name, written, object.bytes.length));
         written += object.bytes.length;

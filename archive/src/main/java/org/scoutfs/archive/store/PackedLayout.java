@@ -4,30 +4,48 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /**
- * The objects of stores of version 3 and 4: small files may share a {@link PackWriter pack}, each other file has an
+ * The objects of stores of version 3, 4 and 6: small files may share a {@link PackWriter pack}, each other file has an
  * object of the storage for itself. The record of a file says where its object is. All threads.
  */
 final class PackedLayout implements Layout {
     private static final int COPY_BYTES = 1 << 20;
 
+    /** The form {@link Form#BLOCKS} has to save so much, and half of the object: only this program can read it. */
+    private static final long MIN_SAVED_BYTES = 1 << 20;
+    /** Ends the names of objects of that form, so that none takes the name of a lost object of another form. */
+    private static final String BLOCKS_SUFFIX = ".b";
+
     private final ObjectStorage storage;
     private final String recordName;
     private final Supplier<String> unique;
     private final MovedObjects moved;
+    private final VersionRaiser versions;
+    private final Reserve reserve;
 
     /** @param unique gives parts of names that never come again */
-    PackedLayout(ObjectStorage storage, long storeId, Supplier<String> unique, MovedObjects moved) {
+    PackedLayout(
+            ObjectStorage storage,
+            long storeId,
+            Supplier<String> unique,
+            MovedObjects moved,
+            VersionRaiser versions,
+            Reserve reserve) {
         this.storage = storage;
         this.recordName = ArchiveStore.RECORD + "." + HexFormat.of().toHexDigits(storeId);
         this.unique = unique;
         this.moved = moved;
+        this.versions = versions;
+        this.reserve = reserve;
     }
 
     @Override
@@ -37,16 +55,80 @@ final class PackedLayout implements Layout {
 
     @Override
     public ObjectWriter write(FileVersion file) throws IOException {
+        Form form = form(file);
+        String suffix = form == Form.BLOCKS ? BLOCKS_SUFFIX : "";
         String name = LargeName.of(file).toString();
         // An object of that name may have other contents, of another history, and prune may be about to remove it.
-        if (storage.info(name) != null) {
+        if (storage.info(name + suffix) != null) {
             name += "-" + unique.get();
         }
-        Form form = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
-        long contents = form == Form.FULL ? file.size() : file.maxStoredBytes();
-        long table = (contents / ArchiveStore.PART_BYTES + 1) * PartTable.Sparse.ENTRY_BYTES;
-        ObjectStorage.Upload upload = storage.create(name, contents + table + Long.BYTES + ObjectFooter.BYTES);
-        return new ObjectWriter(file, form, new Target(name, upload, file.size() > PackWriter.FILE_BYTES), () -> {});
+        return write(file, form, name + suffix, maxBytes(file, form));
+    }
+
+    private ObjectWriter write(FileVersion file, Form form, String name, long maxBytes) throws IOException {
+        Target target = new Target(name, storage.create(name, maxBytes), file.size());
+        return new ObjectWriter(file, form, target, reserve);
+    }
+
+    /** A small file always has the form FULL, on which {@link ObjectName#isOf} relies. */
+    private Form form(FileVersion file) throws IOException {
+        Form plain = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
+        long saved = (plain == Form.FULL ? file.size() : file.maxStoredBytes()) - file.dataBytes();
+        boolean savesMuch = file.size() > PackWriter.FILE_BYTES && saved >= Math.max(MIN_SAVED_BYTES, file.dataBytes());
+        return savesMuch && versions.raiseTo(StoreMark.BLOCKS) ? Form.BLOCKS : plain;
+    }
+
+    /** A file may fill its holes while it is copied, so they are subtracted only where the size matters. */
+    private static long maxBytes(FileVersion file, Form form) {
+        long contents = form == Form.FULL || file.size() < FileVersion.HUGE_BYTES ? file.size() : file.maxStoredBytes();
+        long parts = contents / ArchiveStore.PART_BYTES + 1;
+        if (form == Form.BLOCKS && file.size() >= FileVersion.HUGE_BYTES) {
+            contents = file.dataBytes() + parts * DataBlocks.MAP_BYTES;
+        }
+        return contents + parts * form.entryBytes + Long.BYTES + ObjectFooter.BYTES;
+    }
+
+    @Override
+    public boolean rewrite(Place place, StoredObject source) throws IOException {
+        Place.Part part = part(place);
+        if (hasOtherContents(place)) {
+            return false;
+        }
+        boolean full = part.bytes() - source.size() == source.endPart() * Form.FULL.entryBytes + ObjectFooter.BYTES;
+        Form form = part.object().endsWith(BLOCKS_SUFFIX) ? Form.BLOCKS : full ? Form.FULL : Form.SPARSE;
+        try (ObjectWriter writer = write(FileVersion.of(place.name(), source), form, part.object(), part.bytes())) {
+            return writer.addAll(source, () -> false) && writer.finishAs(place.name());
+        }
+    }
+
+    /** After an object was lost, a sound one with other contents may have got its name. A file may need that one. */
+    private boolean hasOtherContents(Place place) throws IOException {
+        ObjectStorage.Info there = storage.info(place.object());
+        if (there == null) {
+            return false;
+        }
+        try {
+            Place other = identify(there, place.name().ino(), place.name().version());
+            if (other.equals(place)) {
+                return false;
+            }
+            try (StoredObject object = StoredObject.open(open(other), other.name())) {
+                object.readAll();
+            }
+            return true;
+        } catch (DamagedObjectException e) {
+            return false;
+        } catch (ColdObjectException e) {
+            // Only a read could show that it has not.
+            return true;
+        }
+    }
+
+    /** Returns the place of an object of its own, with the name that its table gives it. */
+    Place identify(ObjectStorage.Info object, long ino, long version) throws IOException {
+        Place.Part part = new Place.Part(object.name(), 0, object.bytes());
+        return new Place(
+                StoredObject.name(open(new Place(new ObjectName(ino, version, ""), part)), ino, version), part);
     }
 
     private Place.Part part(Place place) throws DamagedObjectException {
@@ -60,13 +142,13 @@ final class PackedLayout implements Layout {
 
     @Override
     public ObjectBytes open(Place place) throws IOException {
-        return new Contents(part(place));
+        return new Contents(place);
     }
 
     @Override
     public ObjectBytes openTable(Place place) throws IOException {
         Place.Part part = part(place);
-        Contents contents = new Contents(part);
+        Contents contents = new Contents(place);
         TableCopy copy = part.isInPack() ? null : TableCopy.read(storage, part.object());
         if (copy != null && copy.isTableOf(place.name())) {
             contents.keepEnd(ByteBuffer.wrap(copy.table()));
@@ -76,33 +158,45 @@ final class PackedLayout implements Layout {
 
     @Override
     public ObjectStorage.Info inspect(Place place) throws IOException {
-        Place.Part part = part(place);
-        ObjectStorage.Info info = storage.info(part.object());
-        for (int hops = 0; info == null; hops++) {
-            part = follow(part, hops);
-            info = storage.info(part.object());
-        }
+        List<ObjectStorage.Info> found = new ArrayList<>();
+        Place.Part part = part(follow(place, now -> {
+            ObjectStorage.Info info = storage.info(now.object());
+            return info != null && found.add(info);
+        }));
+        ObjectStorage.Info info = found.getFirst();
         long end = part.offset() + part.bytes();
         if (part.isInPack() ? info.bytes() < end : info.bytes() != end) {
             throw damaged(part, "has " + info.bytes() + " bytes: it was cut or overwritten");
         }
         TableCopy written = info.cold() ? TableCopy.read(storage, part.object()) : null;
+        if (written != null && written.bytes() != info.bytes()) {
+            throw damaged(part, "has " + info.bytes() + " bytes, and was written with " + written.bytes());
+        }
         if (written != null && !written.describes(info)) {
-            throw damaged(
-                    part,
-                    "has %d bytes and the checksum %s, and was written with %d and %s"
-                            .formatted(info.bytes(), info.checksum(), written.bytes(), written.checksum()));
+            throw new RewrittenObjectException(
+                    storage.location() + "/" + info.name(), info.checksum(), written.checksum());
         }
         return info;
     }
 
-    /** Where contents are whose object is missing. */
-    private Place.Part follow(Place.Part part, int hops) throws IOException {
-        Place.Part next = part.isInPack() && hops < MovedObjects.MAX_HOPS ? moved.next(part) : null;
-        if (next == null) {
-            throw damaged(part, "is missing");
+    /** Does something with the object of one place. */
+    @FunctionalInterface
+    private interface Attempt {
+        /** Returns false if the object is missing. */
+        boolean succeeds(Place.Part part) throws IOException;
+    }
+
+    /** Returns the place at which the attempt has succeeded. */
+    private Place follow(Place place, Attempt attempt) throws IOException {
+        Place[] last = {place};
+        List<MovedObjects.Located> lost = moved.follow(List.of(place), together -> {
+            last[0] = together.getFirst().now();
+            return attempt.succeeds(part(last[0]));
+        });
+        if (!lost.isEmpty()) {
+            throw new GivenUpObjects(storage).whyMissing(last[0]);
         }
-        return next;
+        return last[0];
     }
 
     private DamagedObjectException damaged(Place.Part part, String how) {
@@ -114,20 +208,16 @@ final class PackedLayout implements Layout {
         return new PackSearch(storage, this).find(ino, version);
     }
 
-    ObjectBytes open(Place.Part part) {
-        return new Contents(part);
-    }
-
     private final class Target implements ObjectTarget {
         private final String name;
         private final ObjectStorage.Upload upload;
-        private final boolean large;
+        private final long fileBytes;
         private long written;
 
-        Target(String name, ObjectStorage.Upload upload, boolean large) {
+        Target(String name, ObjectStorage.Upload upload, long fileBytes) {
             this.name = name;
             this.upload = upload;
-            this.large = large;
+            this.fileBytes = fileBytes;
         }
 
         @Override
@@ -145,8 +235,7 @@ final class PackedLayout implements Layout {
         @Override
         public Place finish(ObjectName object, byte[] table) throws IOException {
             upload.finish();
-            // once it is cold, a small object too can only be compared by the server's checksum
-            if (large || !upload.checksum().isEmpty()) {
+            if (TableCopy.isKept(fileBytes, upload.checksum())) {
                 new TableCopy(written, upload.checksum(), table).write(storage, name);
             }
             return new Place(object, new Place.Part(name, 0, written));
@@ -162,12 +251,14 @@ final class PackedLayout implements Layout {
     private final class Contents implements ObjectBytes {
         private static final int END_BYTES = 64 << 10;
 
+        private final ObjectName name;
         private Place.Part part;
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
 
-        Contents(Place.Part part) {
-            this.part = part;
+        Contents(Place place) throws DamagedObjectException {
+            this.name = place.name();
+            this.part = part(place);
         }
 
         void keepEnd(ByteBuffer bytes) {
@@ -206,16 +297,16 @@ final class PackedLayout implements Layout {
         }
 
         private void fetch(ByteBuffer to, long position) throws IOException {
-            for (int hops = 0; ; hops++) {
+            part = part(follow(new Place(name, part), now -> {
                 try {
-                    storage.read(part.object(), part.offset() + position, to);
-                    return;
+                    storage.read(now.object(), now.offset() + position, to);
+                    return true;
                 } catch (NoSuchFileException e) {
-                    part = follow(part, hops);
+                    return false;
                 } catch (EOFException e) {
-                    throw damaged(part, "was cut: " + e.getMessage());
+                    throw damaged(now, "was cut: " + e.getMessage());
                 }
-            }
+            }));
         }
 
         @Override

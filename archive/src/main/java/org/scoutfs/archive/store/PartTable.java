@@ -3,6 +3,7 @@ package org.scoutfs.archive.store;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /** What the table behind the contents of an object says of the parts that are no holes. Parts are counted from 0. */
 sealed interface PartTable {
@@ -11,6 +12,11 @@ sealed interface PartTable {
 
     /** Where such a part begins in the object. */
     long position(long part);
+
+    /** Returns how many bytes such a part takes in the object, given how many it has in the file. */
+    default long storedBytes(long part, long partBytes) {
+        return partBytes;
+    }
 
     /** Whether this is the digest of such a part. */
     boolean matches(long part, byte[] digest);
@@ -44,13 +50,22 @@ sealed interface PartTable {
     /**
      * Sorted entries of those parts alone.
      *
-     * <pre>entry, 40 bytes, little-endian: part u64 @0   digest @8</pre>
+     * <pre>entry, little-endian: part u64 @0   digest @8   only in the form BLOCKS: end in the object u64 @40</pre>
      */
-    record Sparse(byte[] table, int count, long parts) implements PartTable {
-        static final int ENTRY_BYTES = Long.BYTES + Digests.BYTES;
+    record Sparse(Form form, byte[] table, int count, long parts) implements PartTable {
+        private long number(int at) {
+            return ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN).getLong(at);
+        }
 
         private long part(int entry) {
-            return ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN).getLong(entry * ENTRY_BYTES);
+            return number(entry * form.entryBytes);
+        }
+
+        private long start(int entry) {
+            if (form == Form.SPARSE) {
+                return (long) entry * ArchiveStore.PART_BYTES;
+            }
+            return entry == 0 ? 0 : number(entry * form.entryBytes - Long.BYTES);
         }
 
         /** The entry of the first such part at or after a part. */
@@ -76,12 +91,17 @@ sealed interface PartTable {
 
         @Override
         public long position(long part) {
-            return (long) entry(part) * ArchiveStore.PART_BYTES;
+            return start(entry(part));
+        }
+
+        @Override
+        public long storedBytes(long part, long partBytes) {
+            return form == Form.SPARSE ? partBytes : start(entry(part) + 1) - position(part);
         }
 
         @Override
         public boolean matches(long part, byte[] digest) {
-            int at = entry(part) * ENTRY_BYTES + Long.BYTES;
+            int at = entry(part) * form.entryBytes + Long.BYTES;
             return Arrays.equals(table, at, at + Digests.BYTES, digest, 0, Digests.BYTES);
         }
     }

@@ -19,6 +19,10 @@ public record Place(ObjectName name, @Nullable Part in) {
         return in == null ? FileLayout.object(name) : in.object();
     }
 
+    public boolean isInPack() {
+        return in != null && in.isInPack();
+    }
+
     /**
      * Bytes of an object of the storage, {@code NAME@OFFSET+BYTES} as text.
      *

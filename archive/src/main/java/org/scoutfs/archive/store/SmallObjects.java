@@ -9,12 +9,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.format.Timespec;
+import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
  * Objects that are neighbours in a pack, and are read with one request. Only what is simple is done here: those that
@@ -94,7 +95,7 @@ public record SmallObjects(List<Place> places) {
     /** As {@link #read}. @throws ColdObjectException if the pack is cold; no restore is ordered */
     public List<Contents> readWarm(ArchiveStore store) throws IOException {
         try {
-            return read(store, 0);
+            return readMoved(store);
         } catch (ColdObjectException e) {
             throw e;
         } catch (ObjectException e) {
@@ -105,43 +106,64 @@ public record SmallObjects(List<Place> places) {
         }
     }
 
-    private List<Contents> read(ArchiveStore store, int hops) throws IOException {
-        long start = part(places.getFirst()).offset();
-        ByteBuffer all = ByteBuffer.allocate((int) (end(places.getLast()) - start));
-        try {
-            store.storage().read(places.getFirst().object(), start, all);
-        } catch (NoSuchFileException e) {
-            return hops < MovedObjects.MAX_HOPS ? readMoved(store, hops + 1) : List.of();
-        }
+    private List<Contents> readMoved(ArchiveStore store) throws IOException {
         List<Contents> sound = new ArrayList<>();
-        for (Place place : places) {
-            int from = (int) (part(place).offset() - start);
-            int to = (int) (end(place) - start);
-            byte[] bytes = Arrays.copyOfRange(all.array(), from, to - TABLE_BYTES);
-            ObjectName name = place.name();
-            PackWriter.Encoded expected = PackWriter.encode(
-                    new FileVersion(name.ino(), name.version(), bytes.length, 0, Timespec.ZERO),
-                    MemorySegment.ofArray(bytes));
-            if (expected.name().equals(name) && Arrays.equals(expected.bytes(), 0, to - from, all.array(), from, to)) {
-                sound.add(new Contents(place, bytes));
+        List<MovedObjects.Located> _ = store.moved().follow(places, together -> {
+            Map<Place, Place> named = new HashMap<>();
+            together.forEach(one -> named.put(one.now(), one.named()));
+            Map<Place, PackWriter.Encoded> read;
+            try {
+                read = readSound(store.storage(), named.keySet());
+            } catch (NoSuchFileException e) {
+                return false;
             }
+            read.forEach((now, copy) -> sound.add(new Contents(
+                    Objects.requireNonNull(named.get(now)),
+                    Arrays.copyOf(copy.bytes(), copy.bytes().length - TABLE_BYTES))));
+            return true;
+        });
+        if (sound.size() < places.size()) {
+            store.moved().forget();
         }
         return sound;
     }
 
-    private List<Contents> readMoved(ArchiveStore store, int hops) throws IOException {
-        Map<Long, Place.Part> moved = store.moved().read(places.getFirst().object());
-        Map<Place, Place> before = new HashMap<>();
+    /**
+     * Reads objects exactly where some places say, without following moves, and returns them in the order of the
+     * places.
+     *
+     * @throws DamagedObjectException if one is not what its name says
+     */
+    public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<Place> places) throws IOException {
+        Map<Place, PackWriter.Encoded> sound = readSound(storage, places);
+        List<PackWriter.Encoded> all = new ArrayList<>();
         for (Place place : places) {
-            Place.Part now = moved.get(part(place).offset());
-            if (now != null) {
-                before.put(new Place(place.name(), now), place);
+            PackWriter.Encoded copy = sound.get(place);
+            if (copy == null) {
+                throw new DamagedObjectException(
+                        "object " + storage.location() + "/" + place.in() + " is not what was archived");
             }
+            all.add(copy);
         }
-        List<Contents> sound = new ArrayList<>();
-        for (SmallObjects group : group(before.keySet())) {
-            for (Contents contents : group.read(store, hops)) {
-                sound.add(new Contents(Objects.requireNonNull(before.get(contents.place)), contents.bytes));
+        return all;
+    }
+
+    private static Map<Place, PackWriter.Encoded> readSound(ObjectStorage storage, Collection<Place> places)
+            throws IOException {
+        Map<Place, PackWriter.Encoded> sound = new LinkedHashMap<>();
+        for (SmallObjects group : group(places)) {
+            long start = part(group.places.getFirst()).offset();
+            byte[] all = new byte[(int) (end(group.places.getLast()) - start)];
+            storage.read(group.places.getFirst().object(), start, ByteBuffer.wrap(all));
+            for (Place place : group.places) {
+                int from = (int) (part(place).offset() - start);
+                int to = (int) (end(place) - start);
+                PackWriter.Encoded expected = PackWriter.encode(
+                        place.name(), MemorySegment.ofArray(all).asSlice(from, to - from - TABLE_BYTES));
+                if (expected.name().equals(place.name())
+                        && Arrays.equals(expected.bytes(), 0, to - from, all, from, to)) {
+                    sound.put(place, expected);
+                }
             }
         }
         return sound;

@@ -46,6 +46,9 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
     /** Contents are on cartridges. */
     static final int TAPE = 5;
 
+    /** As version 4; objects may leave out blocks of zeros within parts. */
+    static final int BLOCKS = 6;
+
     /** Of drills, mostly forgotten ones. */
     static final int MAX_READERS = 16;
 
@@ -119,7 +122,7 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
 
     static StoreMark parse(String text, String where) throws IOException {
         Matcher m = LINE.matcher(text);
-        boolean known = m.matches() && Integer.parseInt(m.group(1)) <= TAPE;
+        boolean known = m.matches() && Integer.parseInt(m.group(1)) <= BLOCKS;
         if (!known || m.group(2) == null) {
             throw new IOException(where
                     + " is not the mark of a store that this version knows"

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,10 +12,14 @@ public final class StoredObject implements AutoCloseable {
     private final ObjectFooter footer;
     private final PartTable table;
 
-    private StoredObject(ObjectBytes bytes, ObjectFooter footer, PartTable table) {
+    /** The table with the footer, as the object has it. */
+    private final byte[] end;
+
+    private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end) {
         this.bytes = bytes;
         this.footer = footer;
-        this.table = table;
+        this.table = parts(footer, end);
+        this.end = end;
     }
 
     /**
@@ -29,7 +34,7 @@ public final class StoredObject implements AutoCloseable {
             if (!Digests.hex(Digests.sha256().digest(table)).equals(name.digest())) {
                 throw new DamagedObjectException("object " + bytes.where() + ": its table of checksums is damaged");
             }
-            return new StoredObject(bytes, footer, parts(footer, table));
+            return new StoredObject(bytes, footer, table);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -84,14 +89,16 @@ public final class StoredObject implements AutoCloseable {
             return -1;
         }
         long stored = count.getLong(0);
-        long bytes = stored * PartTable.Sparse.ENTRY_BYTES + Long.BYTES + ObjectFooter.BYTES;
-        // only the last part may be shorter
+        int entryBytes = footer.form().entryBytes;
+        long bytes = stored * entryBytes + Long.BYTES + ObjectFooter.BYTES;
         long contents = length - bytes;
+        // In the form SPARSE only the last part may be shorter.
+        boolean enough = footer.form() == ObjectFooter.Form.BLOCKS || contents > (stored - 1) * ArchiveStore.PART_BYTES;
         boolean fits = stored >= 0
                 && contents >= 0
-                && stored <= Integer.MAX_VALUE / PartTable.Sparse.ENTRY_BYTES
+                && stored <= Integer.MAX_VALUE / entryBytes
                 && contents <= stored * ArchiveStore.PART_BYTES
-                && contents > (stored - 1) * ArchiveStore.PART_BYTES;
+                && enough;
         return fits ? bytes : -1;
     }
 
@@ -99,7 +106,7 @@ public final class StoredObject implements AutoCloseable {
         int entryBytes = table.length - Long.BYTES - ObjectFooter.BYTES;
         return footer.form() == ObjectFooter.Form.FULL
                 ? new PartTable.Full(table, footer.parts())
-                : new PartTable.Sparse(table, entryBytes / PartTable.Sparse.ENTRY_BYTES, footer.parts());
+                : new PartTable.Sparse(footer.form(), table, entryBytes / footer.form().entryBytes, footer.parts());
     }
 
     /** Where it is, for messages. */
@@ -130,6 +137,15 @@ public final class StoredObject implements AutoCloseable {
         return sum;
     }
 
+    /** As {@link #storedBytes}, without the blocks of zeros that the object leaves out within parts. */
+    public long dataBytes() {
+        long sum = 0;
+        for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
+            sum += table.storedBytes(part, footer.partBytes(part));
+        }
+        return sum;
+    }
+
     /** The number that would follow that of the last part. */
     public long endPart() {
         return footer.parts();
@@ -152,12 +168,36 @@ public final class StoredObject implements AutoCloseable {
         if (table.next(part) != part) {
             return read.fill((byte) 0);
         }
-        if (!bytes.read(read.asByteBuffer(), table.position(part)) || !table.matches(part, Digests.of(read))) {
+        if (!fetch(part, read) || !table.matches(part, Digests.of(read))) {
             long from = part * ArchiveStore.PART_BYTES;
             throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
                     + (from + read.byteSize() - 1) + " are not those that were archived");
         }
         return read;
+    }
+
+    /** Reads and verifies all parts that are no holes. */
+    public void readAll() throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, size()));
+            for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
+                readPart(part, buffer);
+            }
+        }
+    }
+
+    /** Fills a buffer with a part, by one read. Returns false if the object cannot have that part. */
+    private boolean fetch(long part, MemorySegment to) throws IOException {
+        long stored = table.storedBytes(part, to.byteSize());
+        return stored > 0
+                && stored <= to.byteSize()
+                && bytes.read(to.asSlice(0, stored).asByteBuffer(), table.position(part))
+                && (stored == to.byteSize() || DataBlocks.expand(to, stored));
+    }
+
+    /** Returns the table with the footer, which the caller must not change. */
+    byte[] end() {
+        return end;
     }
 
     /** Whether contents are those of a part, by its checksum: the store is not read. */

@@ -25,6 +25,11 @@ record TableCopy(long bytes, String checksum, byte[] table) {
     private static final Pattern LINE = Pattern.compile("scoutfs-table 1 (\\d{1,18}) (\\S*)\n");
     private static final int MAX_LINE_BYTES = 512;
 
+    /** Whether an object of its own has one. Once it is cold, a small one too is compared by the server's checksum. */
+    static boolean isKept(long fileBytes, String checksum) {
+        return fileBytes > PackWriter.FILE_BYTES || !checksum.isEmpty();
+    }
+
     void write(ObjectStorage storage, String object) throws IOException {
         byte[] line = ("scoutfs-table 1 " + bytes + " " + checksum + "\n").getBytes(US_ASCII);
         storage.put(

@@ -38,7 +38,7 @@ public final class TapeObject {
             }
         }
         if (form == ObjectFooter.Form.SPARSE) {
-            out.writeBytes(ObjectWriter.number(out.size() / PartTable.Sparse.ENTRY_BYTES));
+            out.writeBytes(ObjectWriter.number(out.size() / form.entryBytes));
         }
         out.writeBytes(new ObjectFooter(form, file.sizeBytes(), file.inode(), file.dataVersion()).bytes());
         this.table = out.toByteArray();

@@ -37,6 +37,8 @@ public record VerifyState(
         SEARCHED,
         /** The reading that is under way. */
         READING,
+        /** How far that reading is in the copies that only earlier states need, after the files; only its position. */
+        EARLIER,
         /** The last complete one. */
         READ,
         /** The last run; only its time and counts. */

@@ -4,16 +4,16 @@
  *
  * <p>docs/dev/archive-store.md lists its objects. {@link org.scoutfs.archive.store.ArchiveStore} is the entrance. How
  * contents are arranged is behind {@code Layout}: {@code FileLayout} for versions 1 and 2, {@code PackedLayout} for
- * version 3 and for version 4, which new stores have.
+ * version 3, for version 4, which new stores have, and for version 6.
  *
  * <p>A store has the contents and names of all users' files. In a directory it is for its owner alone
  * ({@code StoreAccess}).
  *
- * <p>An object never changes. It is there when it is complete and durable. The digest of the table behind its contents
- * is its name, and the table holds the digest of each part: so any part is verified without reading the others, and the
- * name tells which contents these are. From version 3 on the record of a file says where its object is. Contents come
- * first: {@code tail -c +OFFSET PACK | head -c SIZE} restores a file without this program. Only files with large holes
- * are an exception: their objects leave the holes out.
+ * <p>An object never changes; a repair only gives a damaged one its bytes back. It is there when it is complete and
+ * durable. The digest of the table behind its contents is its name, and the table holds the digest of each part: so any
+ * part is verified without reading the others, and the name tells which contents these are. From version 3 on the
+ * record of a file says where its object is. Contents come first: {@code tail -c +OFFSET PACK | head -c SIZE} restores
+ * a file without this program. Only files with large holes are an exception: their objects leave the holes out.
  */
 @NullMarked
 package org.scoutfs.archive.store;

@@ -5,16 +5,20 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.store.MovedObjects.Located;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.RewrittenObjectException;
+import org.scoutfs.archive.store.UnreadableObjectException;
 
 /**
  * Finds the copies whose objects are missing or cut, or are cold and have another checksum. Reads no contents, and asks
@@ -27,21 +31,18 @@ final class ObjectSearch {
     private final LinkedHashMap<String, ObjectStorage.Info> sound = new LinkedHashMap<>();
     private long objects;
 
-    /** A copy that is not sound. */
-    record Lost(CurrentCopy copy, ObjectException why) {}
+    /** A copy that cannot be called sound. */
+    record Lost<T>(T copy, ObjectException why) {}
 
     /** The copies that were asked for, each in one list. */
-    record Found(List<CurrentCopy> warm, List<CurrentCopy> cold, List<Lost> lost) {}
-
-    /** A copy, and where prune may have moved it. */
-    private record Sought(CurrentCopy copy, Place place) {
-        long end() {
-            Place.Part part = place.in();
-            return part == null ? 0 : part.offset() + part.bytes();
+    record Found<T>(List<T> warm, List<T> cold, List<Lost<T>> rewritten, List<Lost<T>> lost) {
+        private void fail(T copy, ObjectException why) {
+            (why instanceof RewrittenObjectException ? rewritten : lost).add(new Lost<>(copy, why));
         }
 
-        boolean isInPack() {
-            return place.in() != null && place.in().isInPack();
+        /** Returns the copies that are not read without a restore. */
+        Stream<T> unread() {
+            return Stream.concat(cold.stream(), rewritten.stream().map(Lost::copy));
         }
     }
 
@@ -55,103 +56,95 @@ final class ObjectSearch {
     }
 
     /** @throws IOException if the store does not answer */
-    Found find(Collection<CurrentCopy> copies) throws IOException {
-        Found found = new Found(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    <T> Found<T> find(Collection<T> copies, Function<T, Place> placeOf) throws IOException {
+        Found<T> found = new Found<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Map<Place, T> byPlace = new LinkedHashMap<>();
+        copies.forEach(copy -> byPlace.put(placeOf.apply(copy), copy));
         if (store.isTape()) {
-            findOnTape(copies, found);
-        } else {
-            find(copies.stream().map(copy -> new Sought(copy, copy.place())).toList(), 0, found);
+            findOnTape(copies, placeOf, found);
+            return found;
+        }
+        Function<Located, T> copyOf = one -> Objects.requireNonNull(byPlace.get(one.named()));
+        Map<String, ObjectException> missing = new HashMap<>();
+        for (Located one : store.moved().follow(byPlace.keySet(), together -> findInOne(together, copyOf, found))) {
+            ObjectException why = missing.get(one.now().object());
+            if (why == null) {
+                store.checkPresent();
+                why = store.givenUp().whyMissing(one.now());
+                missing.put(one.now().object(), why);
+            }
+            found.fail(copyOf.apply(one), why);
         }
         return found;
     }
 
     /** They count as cold. In the order of archives, so that each index is read once. */
-    private void findOnTape(Collection<CurrentCopy> copies, Found found) throws IOException {
+    private <T> void findOnTape(Collection<T> copies, Function<T, Place> placeOf, Found<T> found) throws IOException {
         String last = "";
-        for (CurrentCopy copy : copies.stream()
-                .sorted(Comparator.comparing(one -> one.place().object()))
+        for (T copy : copies.stream()
+                .sorted(Comparator.comparing(one -> placeOf.apply(one).object()))
                 .toList()) {
-            objects += copy.place().object().equals(last) ? 0 : 1;
-            last = copy.place().object();
+            Place place = placeOf.apply(copy);
+            objects += place.object().equals(last) ? 0 : 1;
+            last = place.object();
             try {
-                store.inspect(copy.place());
+                store.inspect(place);
                 found.cold.add(copy);
             } catch (ObjectException e) {
-                found.lost.add(new Lost(copy, e));
+                found.fail(copy, e);
             }
         }
     }
 
-    private void find(List<Sought> copies, int hops, Found found) throws IOException {
-        Map<String, List<Sought>> byObject = new LinkedHashMap<>();
-        copies.forEach(one -> byObject.computeIfAbsent(one.place.object(), _ -> new ArrayList<>())
-                .add(one));
-        for (List<Sought> together : byObject.values()) {
-            findInOne(together, hops, found);
-        }
+    private static long end(Located copy) {
+        Place.Part part = copy.now().in();
+        return part == null ? 0 : part.offset() + part.bytes();
     }
 
-    private void findInOne(List<Sought> copies, int hops, Found found) throws IOException {
-        Sought last = Collections.max(copies, Comparator.comparingLong(Sought::end));
-        String name = last.place.object();
+    /** Returns false if the copies are sought in a pack that is missing. */
+    private <T> boolean findInOne(List<Located> copies, Function<Located, T> copyOf, Found<T> found)
+            throws IOException {
+        Located last = Collections.max(copies, Comparator.comparingLong(ObjectSearch::end));
+        String name = last.now().object();
         ObjectStorage.Info info = sound.get(name);
         try {
-            if (info == null || info.bytes() < last.end()) {
+            if (info == null || info.bytes() < end(last)) {
                 objects++;
-                info = store.inspect(last.place);
+                info = store.inspect(last.now());
             }
         } catch (ObjectException e) {
-            if (last.isInPack() && e instanceof DamagedObjectException) {
-                findInDamagedPack(copies, last, e, hops, found);
-            } else {
-                copies.forEach(one -> found.lost.add(new Lost(one.copy, e)));
-            }
-            return;
+            return findInFailed(copies, e, copyOf, found);
         }
-        if (last.isInPack() && !info.name().equals(name)) {
-            findMoved(copies, hops, found);
-            return;
+        if (!info.name().equals(name)) {
+            return false;
         }
         sound.put(name, info);
         if (sound.size() > MAX_KNOWN_OBJECTS) {
             sound.pollFirstEntry();
         }
-        List<CurrentCopy> list = info.cold() ? found.cold : found.warm;
-        copies.forEach(one -> list.add(one.copy));
+        copies.stream().map(copyOf).forEach((info.cold() ? found.cold : found.warm)::add);
+        return true;
     }
 
-    /** What lies before the cut of a warm pack can still be read. */
-    private void findInDamagedPack(List<Sought> copies, Sought last, ObjectException why, int hops, Found found)
-            throws IOException {
-        ObjectStorage.Info info = store.storage().info(last.place.object());
-        if (info == null) {
-            findMoved(copies, hops, found);
-            return;
+    /** What lies before the cut of a warm pack can still be read. Returns false if the pack is missing. */
+    private <T> boolean findInFailed(
+            List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {
+        Place place = copies.getFirst().now();
+        long readableBytes = -1;
+        if (place.isInPack() && !(why instanceof UnreadableObjectException)) {
+            ObjectStorage.Info pack = store.storage().info(place.object());
+            if (pack == null) {
+                return false;
+            }
+            readableBytes = pack.cold() ? -1 : pack.bytes();
         }
-        for (Sought one : copies) {
-            if (info.cold() || one.end() > info.bytes()) {
-                found.lost.add(new Lost(one.copy, why));
+        for (Located one : copies) {
+            if (end(one) > readableBytes) {
+                found.fail(copyOf.apply(one), why);
             } else {
-                found.warm.add(one.copy);
+                found.warm.add(copyOf.apply(one));
             }
         }
-    }
-
-    private void findMoved(List<Sought> copies, int hops, Found found) throws IOException {
-        String pack = copies.getFirst().place.object();
-        Map<Long, Place.Part> places =
-                hops < MovedObjects.MAX_HOPS ? store.moved().read(pack) : Map.of();
-        store.checkPresent();
-        ObjectException missing = new DamagedObjectException("object " + store.location() + "/" + pack + " is missing");
-        List<Sought> moved = new ArrayList<>();
-        for (Sought one : copies) {
-            Place.Part now = places.get(Objects.requireNonNull(one.place.in()).offset());
-            if (now == null) {
-                found.lost.add(new Lost(one.copy, missing));
-            } else {
-                moved.add(new Sought(one.copy, new Place(one.place.name(), now)));
-            }
-        }
-        find(moved, hops + 1, found);
+        return true;
     }
 }

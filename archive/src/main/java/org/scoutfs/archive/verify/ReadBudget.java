@@ -36,15 +36,27 @@ final class ReadBudget {
      * @param cold whether that copy is only compared
      */
     boolean take(@Nullable FileFacts file, @Nullable CurrentCopy copy, boolean cold) {
-        long bytes = cold ? 0 : bytes(file, copy);
-        boolean ownRequest = cold && file != null && file.stat().size() > PackWriter.FILE_BYTES;
+        boolean large = file != null && file.stat().size() > PackWriter.FILE_BYTES;
+        return take(cold ? 0 : bytes(file, copy), cold && large, copy == null ? null : copy.place());
+    }
+
+    /** As the other, for a copy that only earlier states need. */
+    boolean take(EarlierCopy copy, boolean cold) {
+        Place.Part part = copy.place().in();
+        return take(
+                cold ? 0 : part == null ? copy.size() : bytes(part),
+                cold && copy.size() > PackWriter.FILE_BYTES,
+                copy.place());
+    }
+
+    private boolean take(long bytes, boolean ownRequest, @Nullable Place place) {
         long cost = Math.max(ownRequest ? COLD_BYTES : MIN_FILE_BYTES, bytes);
         if (spentBytes > 0 && cost > limitBytes - spentBytes && (anyCopy || spentBytes >= limitBytes)) {
             return false;
         }
-        spentBytes += cost;
+        spentBytes += Math.min(cost, Long.MAX_VALUE - spentBytes);
         anyCopy |= bytes > 0;
-        last = copy == null ? last : copy.place().in();
+        last = place == null ? last : place.in();
         return true;
     }
 
@@ -58,6 +70,10 @@ final class ReadBudget {
                     file.stat().size(),
                     (file.stat().onlineBlocks() + file.stat().offlineBlocks()) * VolumeFile.BLOCK);
         }
+        return bytes(part);
+    }
+
+    private long bytes(Place.Part part) {
         // small gaps in a pack are read, too
         long gap =
                 last != null && last.object().equals(part.object()) ? part.offset() - last.offset() - last.bytes() : 0;

@@ -57,7 +57,7 @@ final class Repairer {
             // The copy keeps its version: the file may have changed since, in blocks that are online.
             contents = sources.released(ino, file, state);
             try (Sources.Source source = sources.openElsewhere(ino, file, contents, store)) {
-                copy = copier.copyWithSum(ino, source, contents.mtime());
+                copy = copier.copyWithSum(ino, source, contents.mtime(), state);
                 size = source.object().size();
             } catch (OnTapeException e) {
                 tape.request(ino, e);

@@ -29,8 +29,8 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 /**
  * One run of verification in one store, as a timer starts it. It searches for missing objects, which is cheap, and then
  * reads copies until its budget is spent. Each of the two goes round the index of contents with a position of its own,
- * which is saved in the store after each step: a run may be killed at any time. Two runs at once only repeat work. One
- * thread.
+ * which is saved in the store after each step: a run may be killed at any time. After the files, the reading goes
+ * through the copies that only earlier states need. Two runs at once only repeat work. One thread.
  */
 public final class ScheduledVerification {
     private static final int STEP_FILES = 4096;
@@ -152,7 +152,7 @@ public final class ScheduledVerification {
                 return;
             }
             long damaged = verifier.damaged();
-            ObjectSearch.Found found = verifier.search(
+            ObjectSearch.Found<CurrentCopy> found = verifier.search(
                     CurrentCopy.of(verifier.facts(inos(entries)), store).values());
             round = round.advance(
                     after(entries),
@@ -182,12 +182,73 @@ public final class ScheduledVerification {
         }
         Counts before = verifier.counts();
         verifier.finish();
-        VerifyRound round =
-                reading().advance(reading().next(), verifier.counts().minus(before));
-        state = entries.isEmpty()
-                ? state.with(Part.READING, null).with(Part.READ, round)
-                : state.with(Part.READING, round);
-        return entries.isEmpty();
+        addFoundSince(before);
+        if (!entries.isEmpty() || !readEarlier(budget)) {
+            return false;
+        }
+        state = state.with(Part.READ, reading()).with(Part.READING, null).with(Part.EARLIER, null);
+        return true;
+    }
+
+    private void addFoundSince(Counts before) {
+        state = state.with(
+                Part.READING,
+                reading().advance(reading().next(), verifier.counts().minus(before)));
+    }
+
+    /**
+     * Goes on in the copies that only earlier states need. Returns false if the budget has ended before the last one.
+     */
+    private boolean readEarlier(ReadBudget budget) throws FsException, IOException, InterruptedException {
+        EarlierVerifier earlier = verifier.earlier();
+        boolean complete = true;
+        try (EarlierCopies copies = new EarlierCopies()) {
+            earlier.list(copies);
+            copies.skipTo(earlierRound().next());
+            for (List<EarlierCopy> step = copies.next(); complete && !step.isEmpty(); step = copies.next()) {
+                int count = affordable(step, earlier.unread(step), budget);
+                complete = count == step.size();
+                if (count > 0) {
+                    stepEarlier(step.subList(0, count));
+                }
+            }
+        }
+        Counts before = verifier.counts();
+        earlier.finish();
+        addFoundSince(before);
+        return complete;
+    }
+
+    /** A position counts only for the reading that it was saved with. */
+    private VerifyRound earlierRound() {
+        VerifyRound saved = state.round(Part.EARLIER);
+        return saved != null && saved.beganSeconds() == reading().beganSeconds()
+                ? saved
+                : new VerifyRound(reading().beganSeconds(), 0);
+    }
+
+    /** Returns how many of the first copies the budget has room for. A run cannot end between two of one position. */
+    private static int affordable(List<EarlierCopy> step, Set<EarlierCopy> unread, ReadBudget budget) {
+        for (int i = 0; i < step.size(); i++) {
+            EarlierCopy copy = step.get(i);
+            if (!budget.take(copy, unread.contains(copy))
+                    && (i == 0 || !copy.position().equals(step.get(i - 1).position()))) {
+                return i;
+            }
+        }
+        return step.size();
+    }
+
+    private void stepEarlier(List<EarlierCopy> copies) throws IOException {
+        Counts before = verifier.counts();
+        verifier.earlier().verify(copies);
+        addFoundSince(before);
+        SeqEntry last = copies.getLast().position();
+        state = state.with(Part.EARLIER, earlierRound().advance(new SeqEntry(last.seq(), last.ino() + 1), Counts.NONE));
+        if (!verifier.earlier().isWaiting()) {
+            state = state.activeAt(clock.wallTime().seconds());
+            save();
+        }
     }
 
     private VerifyRound reading() {

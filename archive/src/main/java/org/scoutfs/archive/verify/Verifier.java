@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.OfflineContents;
@@ -29,6 +30,7 @@ import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.VerifyRound;
@@ -42,9 +44,9 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * Reads back from one store what the records of files name, and its catalog, and compares checksums. Records of earlier
- * releases get their SHA-256, which changes the ctime of their files once. Copies on tape are only compared with the
- * indexes. One thread.
+ * Reads back from one store what the records of files name, its catalog, and the copies that only earlier states of it
+ * name, and compares checksums. Records of earlier releases get their SHA-256, which changes the ctime of their files
+ * once. Copies on tape are only compared with the indexes. One thread.
  */
 public final class Verifier {
     /** About a pack of small files. */
@@ -66,6 +68,12 @@ public final class Verifier {
     private final FileRun run;
     private final SoundCopies sound;
     private final ObjectSearch search;
+    private final TableRenewal tables;
+    private final EarlierVerifier earlier;
+    private final LostMoves moves;
+
+    /** Files that a repair verifies again after it has sought their copies in all packs; null while it does that. */
+    private @Nullable InodeSet unplaced = new InodeSet();
 
     /** The files that the store has notes of damage for. */
     private final Set<Long> noted;
@@ -77,9 +85,10 @@ public final class Verifier {
     private final Set<Long> reported = new HashSet<>();
 
     /** What a search has just found out about the file that is verified: the store need not be asked again. */
-    private ObjectSearch.@Nullable Lost lost;
+    private ObjectSearch.@Nullable Lost<CurrentCopy> lost;
 
     private boolean waiting;
+    private boolean verifiesEarlier;
     private long unarchived;
     private long excluded;
     private long repaired;
@@ -115,10 +124,16 @@ public final class Verifier {
         this.run = new FileRun(volume, clock, log, this::verifyNow);
         this.sound = new SoundCopies(volume, store, clock, log);
         this.search = new ObjectSearch(store);
+        this.tables = new TableRenewal(store, log, options.repair, Ownership.isOwner(volume, store));
+        this.earlier = new EarlierVerifier(volume, store, sources.stores(), clock, log, options, tables);
+        this.moves = new LostMoves(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
     }
 
-    /** The catalog, and all files of the volume in the order of their changes. */
+    /**
+     * The catalog, and all files of the volume in the order of their changes. {@link #finish} then verifies the copies
+     * that only earlier states need.
+     */
     public void verifyAll() throws FsException, IOException, InterruptedException {
         verifyCatalog();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
@@ -129,6 +144,11 @@ public final class Verifier {
         }
         verifyAdded();
         removeObsoleteNotes();
+        verifiesEarlier = true;
+    }
+
+    EarlierVerifier earlier() {
+        return earlier;
     }
 
     void removeObsoleteNotes() throws FsException {
@@ -179,11 +199,15 @@ public final class Verifier {
         }
     }
 
-    /** What a file would be staged from. A cold copy is only ordered, and read by {@link #finish}. */
+    /**
+     * What a file would be staged from. A cold copy is only ordered, and read by {@link #finish}. That also does the
+     * repair of a copy whose pack is gone.
+     */
     public void verify(long ino) throws FsException, IOException, InterruptedException {
         run.run(ino, null);
         if (run.isFull()) {
-            finish();
+            writeTimes();
+            run.awaitCold();
         }
     }
 
@@ -221,8 +245,12 @@ public final class Verifier {
                 .toList();
         Set<Long> done = new HashSet<>();
         if (!options.restoreCold) {
-            ObjectSearch.Found found = search(copies);
+            ObjectSearch.Found<CurrentCopy> found = search(copies);
             found.lost().forEach(one -> done.add(one.copy().ino()));
+            for (ObjectSearch.Lost<CurrentCopy> one : found.rewritten()) {
+                tables.leftUnverified(one.why());
+                done.add(one.copy().ino());
+            }
             for (CurrentCopy copy : found.cold()) {
                 if (store.isTape() && (noted.contains(copy.ino()) || isSuspect(copy.place()))) {
                     continue;
@@ -247,7 +275,9 @@ public final class Verifier {
     private void readTogether(SmallObjects group, Map<Long, CurrentCopy> current, Set<Long> done)
             throws FsException, IOException {
         List<ArchiveRecord> completed = new ArrayList<>();
-        for (SmallObjects.Contents contents : group.read(store)) {
+        List<SmallObjects.Contents> read = group.read(store);
+        tables.readTogether(group, read);
+        for (SmallObjects.Contents contents : read) {
             CurrentCopy copy =
                     Objects.requireNonNull(current.get(contents.place().name().ino()));
             ArchiveRecord record = copy.record();
@@ -268,9 +298,10 @@ public final class Verifier {
     }
 
     /** Reports, and repairs if that is asked for, the copies that can be seen to be damaged without reading them. */
-    ObjectSearch.Found search(Collection<CurrentCopy> copies) throws FsException, IOException, InterruptedException {
-        ObjectSearch.Found found = search.find(copies);
-        for (ObjectSearch.Lost one : found.lost()) {
+    ObjectSearch.Found<CurrentCopy> search(Collection<CurrentCopy> copies)
+            throws FsException, IOException, InterruptedException {
+        ObjectSearch.Found<CurrentCopy> found = search.find(copies, CurrentCopy::place);
+        for (ObjectSearch.Lost<CurrentCopy> one : found.lost()) {
             long ino = one.copy().ino();
             long before = run.failed();
             lost = one;
@@ -288,7 +319,10 @@ public final class Verifier {
 
     /** The files whose copies are cold. */
     Set<Long> cold(Collection<CurrentCopy> copies) throws IOException {
-        return search.find(copies).cold().stream().map(CurrentCopy::ino).collect(Collectors.toSet());
+        return search.find(copies, CurrentCopy::place)
+                .unread()
+                .map(CurrentCopy::ino)
+                .collect(Collectors.toSet());
     }
 
     /** How many objects {@link #search} has asked the store for. */
@@ -306,11 +340,44 @@ public final class Verifier {
         verifyAdded();
         writeTimes();
         run.awaitCold();
+        verifyUnplaced();
         waiting = false;
         writeTimes();
+        if (verifiesEarlier) {
+            verifiesEarlier = false;
+            // This comes last: a repair leaves the old place of a file to the earlier states.
+            earlier.verifyAll();
+        }
     }
 
-    /** Whether some file has been left to {@link #finish} because a copy is cold. */
+    /** Rebuilds the lists of moves. A file whose copy is still not found is then repaired as any other. */
+    private void verifyUnplaced() throws FsException, IOException, InterruptedException {
+        InodeSet inos = Objects.requireNonNull(unplaced);
+        unplaced = null;
+        try {
+            moves.rebuild();
+            for (long ino = inos.next(0); ino != 0; ino = ino == -1 ? 0 : inos.next(ino + 1)) {
+                add(ino);
+            }
+            verifyAdded();
+            run.awaitCold();
+        } finally {
+            unplaced = new InodeSet();
+        }
+    }
+
+    /** Leaves a file to {@link #finish}, and returns true, if a repair may find its copy in another pack. */
+    private boolean seeksInPacks(@Nullable ArchiveRecord record) throws IOException {
+        InodeSet inos = unplaced;
+        if (repairer == null || inos == null || record == null || !moves.add(record.place())) {
+            return false;
+        }
+        boolean _ = inos.add(record.object().ino());
+        waiting = true;
+        return true;
+    }
+
+    /** Whether some file has been left to {@link #finish} because a copy is cold, or is sought in all packs. */
     boolean isWaiting() {
         return waiting;
     }
@@ -353,7 +420,13 @@ public final class Verifier {
                 }
             } catch (ColdObjectException e) {
                 throw e;
+            } catch (RewrittenObjectException e) {
+                tables.leftUnverified(e);
+                return;
             } catch (ObjectException e) {
+                if (seeksInPacks(record)) {
+                    return;
+                }
                 if (record != null && Ownership.isOwner(volume, store)) {
                     DamagedCopies.note(volume, store, record, e);
                 }
@@ -461,23 +534,14 @@ public final class Verifier {
      * @return the SHA-256; empty if it is not known
      */
     private String read(Place place, String expected, boolean wantsSum) throws IOException {
-        try (StoredObject object = store.open(place);
-                Arena arena = Arena.ofConfined()) {
+        try (StoredObject object = store.open(place)) {
             long stored = object.storedBytes();
             long holes = object.size() - stored;
             boolean summed = expected.isEmpty()
                     ? wantsSum && ContentsSum.isAffordable(object.size(), holes, false)
                     : holes <= Math.max(stored, MAX_REHASHED_HOLE_BYTES);
             ContentsSum sum = new ContentsSum();
-            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
-            for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
-                MemorySegment contents = object.readPart(part, buffer);
-                if (summed) {
-                    sum.addZeros(part * PART - sum.bytes());
-                    sum.add(contents);
-                }
-                sound.showProgress(part * PART + contents.byteSize());
-            }
+            tables.read(place, object, () -> readParts(object, summed ? sum : null));
             if (summed) {
                 sum.addZeros(object.size() - sum.bytes());
                 if (!expected.isEmpty() && !expected.equals(sum.text())) {
@@ -485,24 +549,39 @@ public final class Verifier {
                             + ", but the file's record says " + expected);
                 }
             }
-            sound.read(place, object.size(), stored);
+            sound.read(place, object.size(), object.dataBytes());
             return summed ? sum.text() : expected;
+        }
+    }
+
+    /** @param sum gets the contents up to the end of the last part that is no hole */
+    private void readParts(StoredObject object, @Nullable ContentsSum sum) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
+            for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
+                MemorySegment contents = object.readPart(part, buffer);
+                if (sum != null) {
+                    sum.addZeros(part * PART - sum.bytes());
+                    sum.add(contents);
+                }
+                sound.showProgress(part * PART + contents.byteSize());
+            }
         }
     }
 
     /** So far; without the catalog. */
     public VerifyRound.Counts counts() {
-        return sound.counts(run.failed());
+        return sound.counts(run.failed()).plus(earlier.counts());
     }
 
     /** Copies, and states of the catalog. */
     public long damaged() {
-        return run.failed() + damagedStates;
+        return counts().damaged() + damagedStates;
     }
 
     public String summary() {
         String compared = store.isTape() ? "; on tape, compared with the indexes " : "; cold, compared by checksum ";
-        VerifyRound.Counts counts = counts();
+        VerifyRound.Counts counts = sound.counts(run.failed());
         return "verified " + counts.copies() + " objects, " + sound.sizeBytes() + " bytes; damaged or missing "
                 + run.failed()
                 + "; not archived at their present version " + unarchived
@@ -511,6 +590,8 @@ public final class Verifier {
                 + (counts.cold() == 0 ? "" : compared + counts.cold())
                 + (suspect == 0 ? "" : ", on suspect cartridges " + suspect)
                 + (counts.wrongSums() == 0 ? "" : "; with a wrong given sum " + counts.wrongSums())
-                + (damagedStates == 0 ? "" : "; damaged states of the catalog " + damagedStates);
+                + (damagedStates == 0 ? "" : "; damaged states of the catalog " + damagedStates)
+                + (tables.rewritten() == 0 ? "" : "; rewritten, not verified " + tables.rewritten())
+                + earlier.summary();
     }
 }

@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.prune.PruneFixture.DAY;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.verify.Verifier;
 
 /** Packs shrink, no record changes, and no file loses its contents. */
 @SuppressWarnings("NullAway.Init")
@@ -120,18 +126,79 @@ class RepackTest {
         f.assertNothingIsLost();
     }
 
+    private Verifier repair() throws Exception {
+        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), true);
+        verifier.verifyAll();
+        verifier.finish();
+        return verifier;
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void contentsStayIfTheirListOfMovesIsLost(boolean onlyInState) throws Exception {
+    @CsvSource({"false,lost", "true,lost", "false,swapped", "true,swapped", "false,longer", "true,longer"})
+    void contentsStayAndAreFoundAgainIfTheirListOfMovesFails(boolean onlyInState, String how) throws Exception {
         make(dir, 4);
         f.prune();
+        Place first = f.place(inos.getFirst());
+        byte[] contents = f.contents(first);
         if (onlyInState) {
             inos.subList(0, 4).forEach(f.volume::unlink);
         } else {
             f.storage.delete(f.names("catalog/"));
         }
-        f.storage.delete(f.names("moved/"));
+        Path list = f.path("moved/" + pack);
+        String written = Files.readString(list);
+        switch (how) {
+            case "lost" -> Files.delete(list);
+            case "swapped" -> Files.writeString(list, written.replace("@0+", "@1072+"));
+            default -> Files.writeString(list, written.replace("+1072", "+1073"));
+        }
+        ArchiveStore reader = f.agent.store();
+        assertThatThrownBy(() -> reader.open(first))
+                .hasMessageContaining(how.equals("lost") ? "verify --all --repair" : "packs/");
+
         assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 4");
+
+        // With a list in its memory, the store of the fixture would not notice the loss.
+        f.store.moved().write("packs/other", new TreeMap<>());
+        assertThat(repair().damaged()).isZero();
+        assertThat(list).hasContent(written);
+        assertThat(f.names("objects/")).as("nothing is copied anew").isEmpty();
+        assertThat(f.contents(first)).isEqualTo(contents);
+        reader.open(first).close();
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void aPackStaysIfItsListReadsBackWrong() throws Exception {
+        make(dir, 4);
+        f.storage.before = (method, name) -> {
+            if (method.equals("makeDurable") && name.startsWith("moved/")) {
+                f.flipByte(name, 0);
+            }
+        };
+        assertThat(f.run(0, 0, false).problems()).isOne();
+        assertThat(f.names("packs/")).contains(pack);
+
+        f.storage.before = (_, _) -> {};
+        f.pass(DAY);
+        f.run(0, 0, false);
+        assertThat(f.names("packs/")).doesNotContain(pack);
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void aRepairWritesLostAndDamagedTablesAgain() throws Exception {
+        make(dir, 4);
+        String large = "tables/" + f.place(f.archived(PruneFixture.LARGE)).object();
+        for (String table : List.of(large, "tables/" + pack)) {
+            byte[] written = f.storage.get(table);
+            f.storage.delete(List.of(table));
+            repair();
+            assertThat(f.storage.get(table)).isEqualTo(written);
+            f.flipByte(table, written.length - 1);
+            repair();
+            assertThat(f.storage.get(table)).isEqualTo(written);
+        }
     }
 
     @Test

@@ -30,6 +30,10 @@ final class WatchedStorage implements ObjectStorage {
 
     final Set<String> cold = new HashSet<>();
     String keepsDeleted = "";
+
+    /** As in a bucket at its quota, only empty objects can be written. */
+    boolean atQuota;
+
     Hook before = (_, _) -> {};
 
     @FunctionalInterface
@@ -70,6 +74,9 @@ final class WatchedStorage implements ObjectStorage {
     @Override
     public void put(String name, byte[] contents) throws IOException {
         before.call("put", name);
+        if (atQuota && contents.length > 0) {
+            throw new IOException("the quota is exceeded");
+        }
         files.put(name, contents);
     }
 

@@ -66,8 +66,13 @@ class SafeReleaseTest {
         bucket.cold = _ -> cold;
 
         assertThat(release(ino)).isEqualTo(Releaser.Outcome.REFUSED);
-        assertThat(ArchiveProgress.of(store, f.clock).troubles().get(ArchiveTrouble.DAMAGED))
-                .startsWith("inode " + ino + ": object ");
+        if (cold) {
+            assertThat(f.lines.toString()).contains("was rewritten, not verified");
+            assertThat(store.damage().inos()).isEmpty();
+        } else {
+            assertThat(ArchiveProgress.of(store, f.clock).troubles().get(ArchiveTrouble.DAMAGED))
+                    .startsWith("inode " + ino + ": object ");
+        }
         assertThat(bucket.ordered).isEmpty();
 
         bucket.cold = _ -> false;

@@ -441,7 +441,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 6 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 6, use a newer scoutfs");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 7 anything\n");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 7, use a newer scoutfs");
     }
 }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.prune.Prune;
@@ -28,6 +30,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -149,6 +152,16 @@ final class FixityFixture implements AutoCloseable {
             long left = archiver.pass(false);
             history.confirmPosition(true);
             return left;
+        }
+    }
+
+    /** Adds a state to the catalog of a store. */
+    void publish(ArchiveStore store) throws Exception {
+        volume.sync();
+        Catalog catalog = new Catalog(store.storage(), clock);
+        try (CommittedChanges changes = Objects.requireNonNull(volume.changes());
+                CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
+            Objects.requireNonNull(keeper.update(), "no new state");
         }
     }
 

@@ -27,6 +27,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.ReadTimes;
+import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState.Part;
 import org.scoutfs.bulk.FileFacts;
@@ -188,11 +189,53 @@ class ScheduledVerificationTest {
             byte[] bytes = Files.readAllBytes(object(inos.getLast()));
             bytes[0]++;
             Files.write(object(inos.getLast()), bytes);
-            assertThat(run(ALL)).isFalse();
+            assertThat(run(ALL)).as("only a read tells damage from a rewrite").isTrue();
+            assertThat(round(Part.READ).counts().cold()).isEqualTo(5);
+
+            assertThat(run(new ScheduledVerification.Options(ALL, 0, null, true, false)))
+                    .isFalse();
             assertThat(f.packed.damage().inos()).containsExactly(inos.getLast());
-            run(new ScheduledVerification.Options(ALL, 0, null, true, false));
             assertThat(round(Part.READ).counts().copies()).isEqualTo(5);
             assertThat(times(inos.getFirst()).readSeconds()).isPositive();
+        });
+    }
+
+    @Test
+    void aRewrittenColdObjectIsUnverifiedUntilAllOfItWasRead() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> sound = archived(3, SMALL);
+            sound.addAll(archived(1, LARGE));
+            List<Long> besideDamage = archived(2, SMALL);
+            byte[] pack = Files.readAllBytes(object(besideDamage.getFirst()));
+            pack[0]++;
+            Files.write(object(besideDamage.getFirst()), pack);
+            f.remove(besideDamage.getFirst());
+            f.storage.key = "other";
+            f.storage.cold = name -> !f.storage.ordered.contains(name);
+            ArchiveStore store = f.storage.open();
+
+            ScheduledVerification compared = new ScheduledVerification(
+                    f.volume,
+                    store,
+                    f.sources(),
+                    clock,
+                    f.log,
+                    new ScheduledVerification.Options(ALL, 0, null, false, true));
+            assertThat(compared.run()).isTrue();
+            assertThat(compared.summary()).contains("damaged or missing 0", "made anew 0", "rewritten, not verified 5");
+            assertThat(f.lines.toString()).contains("--restore-cold");
+            assertThat(store.damage().inos()).isEmpty();
+            assertThat(f.storage.ordered).isEmpty();
+
+            assertThat(run(new ScheduledVerification.Options(ALL, 0, null, true, false)))
+                    .isTrue();
+            f.storage.cold = _ -> true;
+            for (long ino : sound) {
+                assertThat(store.inspect(f.record(ino, store).place()).cold()).isTrue();
+            }
+            assertThatThrownBy(() -> store.inspect(
+                            f.record(besideDamage.getLast(), store).place()))
+                    .isInstanceOf(RewrittenObjectException.class);
         });
     }
 

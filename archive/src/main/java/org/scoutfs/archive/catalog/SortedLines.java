@@ -1,4 +1,4 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.catalog;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.catalog.TemporaryFile;
 
 /**
  * A set of lines of ASCII that is read in order. What memory does not hold is in a temporary file as sorted runs. One
  * thread.
  */
-final class SortedLines implements AutoCloseable {
+public final class SortedLines implements AutoCloseable {
     /** Objects and arrays around the characters of a line. */
     private static final int LINE_BYTES = 56;
 
@@ -32,11 +31,13 @@ final class SortedLines implements AutoCloseable {
     private long fileBytes;
     private final List<Long> runEnds = new ArrayList<>();
 
-    SortedLines(long memoryBytes) {
+    /** @param memoryBytes how much the lines in memory may take */
+    public SortedLines(long memoryBytes) {
         this.memoryBytes = memoryBytes;
     }
 
-    void add(String line) throws IOException {
+    /** @param line without a line feed */
+    public void add(String line) throws IOException {
         recent.add(line);
         recentBytes += line.length() + LINE_BYTES;
         if (recentBytes >= memoryBytes) {
@@ -63,7 +64,7 @@ final class SortedLines implements AutoCloseable {
     }
 
     /** At the first of the lines that were added so far. */
-    Cursor cursor() throws IOException {
+    public Cursor cursor() throws IOException {
         Iterator<String> inMemory = recent.stream().sorted().toList().iterator();
         List<Run> runs = new ArrayList<>(List.of(() -> inMemory.hasNext() ? inMemory.next() : null));
         int buffer = Math.clamp(memoryBytes / (runEnds.size() + 1), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
@@ -123,7 +124,7 @@ final class SortedLines implements AutoCloseable {
     }
 
     /** Gives each line once. It only moves forward. */
-    static final class Cursor {
+    public static final class Cursor {
         private record Head(String line, Run run) {}
 
         private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::line));
@@ -148,8 +149,7 @@ final class SortedLines implements AutoCloseable {
         }
 
         /** Null at the end. */
-        @Nullable
-        String next() throws IOException {
+        public @Nullable String next() throws IOException {
             String line = peek();
             while (line != null && line.equals(peek())) {
                 advance(heads.remove().run);
@@ -158,7 +158,7 @@ final class SortedLines implements AutoCloseable {
         }
 
         /** Skips the lines before a prefix, and says whether the next one begins with it. */
-        boolean seek(String prefix) throws IOException {
+        public boolean seek(String prefix) throws IOException {
             if (prefix.compareTo(sought) < 0) {
                 // a wrong "no" would delete contents
                 throw new IllegalStateException("'" + prefix + "' is sought after '" + sought + "'");

@@ -1,0 +1,57 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/**
+ * The objects that prune has removed from a full store although a state of the catalog may name them. Each has a note,
+ * {@code catalog/given-up.NAME} with {@code =} for each slash. A note is empty and lies in a folder that exists
+ * already, so it needs no block. All threads.
+ */
+public final class GivenUpObjects {
+    private static final String FOLDER = "catalog/";
+    private static final String PREFIX = FOLDER + "given-up.";
+
+    private final ObjectStorage storage;
+
+    GivenUpObjects(ObjectStorage storage) {
+        this.storage = storage;
+    }
+
+    private static String note(String object) {
+        return PREFIX + object.replace('/', '=');
+    }
+
+    /** Is called before the object is removed. */
+    public void add(String object) throws IOException {
+        storage.put(note(object), new byte[0]);
+    }
+
+    /** Returns the notes, by the names of their objects. */
+    public SortedMap<String, ObjectStorage.Info> notes() throws IOException {
+        SortedMap<String, ObjectStorage.Info> notes = new TreeMap<>();
+        storage.forEach(FOLDER, note -> {
+            if (note.name().startsWith(PREFIX)) {
+                notes.put(note.name().substring(PREFIX.length()).replace('=', '/'), note);
+            }
+            return true;
+        });
+        return notes;
+    }
+
+    /** Returns the failure for contents whose object is not in the storage, and that no list of moves leads on from. */
+    public DamagedObjectException whyMissing(Place place) throws IOException {
+        Place.Part part = place.in();
+        String where = storage.location() + "/" + (part == null ? place.object() : part);
+        if (storage.info(note(place.object())) != null) {
+            return new GivenUpObjectException(where);
+        }
+        return new DamagedObjectException("object " + where + " is missing"
+                + (place.isInPack()
+                        ? ", and moved/ does not say where it went ('scoutfs archive verify --all --repair' searches"
+                                + " the other packs for it)"
+                        : ""));
+    }
+}

@@ -1,0 +1,96 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/**
+ * Puts sound contents at places in a pack that are damaged or gone, so that the records which name those places are
+ * true again. One thread.
+ */
+final class PackMending {
+    private final ArchiveStore store;
+    private final ObjectStorage storage;
+    private final String pack;
+    /** The sound objects, by their offsets in the pack. */
+    private final SortedMap<Long, PackWriter.Encoded> copies = new TreeMap<>();
+
+    /** @param sound by the places that records name, all of them in one pack */
+    PackMending(ArchiveStore store, Map<Place, PackWriter.Encoded> sound) {
+        this.store = store;
+        this.storage = store.storage();
+        this.pack = sound.keySet().iterator().next().object();
+        sound.forEach((place, copy) -> {
+            Place.Part part = Objects.requireNonNull(place.in());
+            if (!part.object().equals(pack)
+                    || !copy.name().equals(place.name())
+                    || copy.bytes().length != part.bytes()) {
+                throw new IllegalArgumentException(copy.name() + " does not belong at " + place + " of " + pack);
+            }
+            copies.put(part.offset(), copy);
+        });
+    }
+
+    /** Returns false if the pack is gone, and an agent runs that would not find the contents in another one. */
+    boolean run(long nowSeconds) throws IOException {
+        ObjectStorage.Info there = storage.info(pack);
+        if (there != null) {
+            overwrite(there);
+            return true;
+        }
+        if (!store.raiseUnlessUnknownToAnAgent(StoreMark.CURRENT)) {
+            return false;
+        }
+        SortedMap<Long, Place.Part> moved = new TreeMap<>();
+        try (PackWriter writer = store.newPack(nowSeconds)) {
+            for (Map.Entry<Long, PackWriter.Encoded> copy : copies.entrySet()) {
+                moved.put(
+                        copy.getKey(),
+                        Objects.requireNonNull(writer.add(copy.getValue()).in()));
+            }
+            writer.finish();
+        }
+        boolean _ = store.moved().amend(pack, moved);
+        return true;
+    }
+
+    /** Replaces the pack as a whole. One that was cut gets its length and its index back, if their copy is there. */
+    private void overwrite(ObjectStorage.Info there) throws IOException {
+        SortedMap<Long, byte[]> patches = new TreeMap<>();
+        copies.forEach((offset, copy) -> patches.put(offset, copy.bytes()));
+        TableCopy written = TableCopy.read(storage, pack);
+        long end = patches.lastKey() + patches.lastEntry().getValue().length;
+        if (written != null && there.bytes() < written.bytes() && written.bytes() <= PackWriter.MAX_BYTES) {
+            long index = written.bytes() - written.table().length;
+            // The pack must keep all bytes that it still has, whatever the copy of its index says.
+            long from = Math.max(index, there.bytes());
+            if (index >= end) {
+                patches.put(from, Arrays.copyOfRange(written.table(), (int) (from - index), written.table().length));
+            }
+        }
+        try (ObjectStorage.Upload upload = storage.create(pack, Math.max(there.bytes(), PackWriter.MAX_BYTES))) {
+            long at = 0;
+            for (Map.Entry<Long, byte[]> patch : patches.entrySet()) {
+                copy(there, at, patch.getKey(), upload);
+                upload.write(ByteBuffer.wrap(patch.getValue()));
+                at = patch.getKey() + patch.getValue().length;
+            }
+            copy(there, at, there.bytes(), upload);
+            upload.finish();
+        }
+    }
+
+    /** Copies a range of the old pack. What lies beyond its end becomes zeros. */
+    private void copy(ObjectStorage.Info there, long from, long to, ObjectStorage.Upload upload) throws IOException {
+        for (long at = from; at < to; at += SmallObjects.MAX_BYTES) {
+            byte[] bytes = new byte[(int) Math.min(SmallObjects.MAX_BYTES, to - at)];
+            storage.read(pack, at, ByteBuffer.wrap(bytes, 0, Math.clamp(there.bytes() - at, 0, bytes.length)));
+            upload.write(ByteBuffer.wrap(bytes));
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package org.scoutfs.archive.store;
+
+import org.scoutfs.archive.storage.ObjectException;
+
+/**
+ * A cold object has the length with which it was written, but another checksum of the server. A copy into another class
+ * or bucket changes that checksum, and so does damage: only a read tells which it was. Until then the object is not
+ * damaged, and is not to be the only copy of a file.
+ */
+public final class RewrittenObjectException extends ObjectException {
+    private static final long serialVersionUID = 1L;
+
+    RewrittenObjectException(String where, String checksum, String written) {
+        super("object " + where
+                + " was rewritten, not verified: it is cold and has the right length, but the server's checksum is "
+                + checksum + " instead of " + written
+                + "; 'scoutfs archive verify --budget SIZE --restore-cold' restores and reads it");
+    }
+}

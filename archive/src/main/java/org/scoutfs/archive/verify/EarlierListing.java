@@ -1,0 +1,142 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.FsException;
+
+/**
+ * Finds the copies that the kept states of a store name, less those that are read for the files of the volume: the
+ * copies of files that were removed or have changed, and interim copies. One thread.
+ */
+final class EarlierListing {
+    private static final int BATCH = 4096;
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final List<ArchiveStore> twinStores;
+    private final EarlierCopies into;
+    private final List<EarlierCopy> batch = new ArrayList<>();
+
+    /** What a file of the volume is and says. */
+    private record Present(VolumeFile.State state, Map<Long, ArchiveRecord> recordsByStore) {}
+
+    /** @param twinStores the stores in which other copies of the same versions are sought; none without a repair */
+    EarlierListing(Volume volume, ArchiveStore store, List<ArchiveStore> twinStores, EarlierCopies into) {
+        this.volume = volume;
+        this.store = store;
+        this.twinStores = twinStores;
+        this.into = into;
+    }
+
+    void read(Catalog catalog) throws FsException, IOException {
+        catalog.forEachInode((state, ino, inode) -> {
+            add(ArchiveRecord.of(ino, inode, store), state, inode);
+            add(ArchiveRecord.interim(ino, inode, store), state, inode);
+        });
+        flush();
+    }
+
+    private void add(@Nullable ArchiveRecord record, CatalogState state, CatalogInode inode)
+            throws FsException, IOException {
+        if (record == null) {
+            return;
+        }
+        List<EarlierCopy.Twin> twins = new ArrayList<>();
+        for (ArchiveStore other : twinStores) {
+            addTwin(record.place(), ArchiveRecord.of(record.object().ino(), inode, other), twins);
+            addTwin(record.place(), ArchiveRecord.interim(record.object().ino(), inode, other), twins);
+        }
+        batch.add(new EarlierCopy(record.place(), record.size(), state, twins));
+        if (batch.size() >= BATCH) {
+            flush();
+        }
+    }
+
+    private void addTwin(Place place, @Nullable ArchiveRecord other, List<EarlierCopy.Twin> twins) {
+        if (other != null
+                && other.version() == place.name().version()
+                && !(other.store() == store.id() && other.place().equals(place))) {
+            twins.add(new EarlierCopy.Twin(other.store(), other.place()));
+        }
+    }
+
+    private void flush() throws FsException, IOException {
+        Map<Long, Present> files = files(
+                batch.stream().map(copy -> copy.place().name().ino()).distinct().toList());
+        for (EarlierCopy copy : batch) {
+            Present file = files.get(copy.place().name().ino());
+            if (file == null) {
+                into.add(copy);
+            } else if (!isReadFor(file, copy.place())) {
+                // A repair of the file has left the same contents at a new place.
+                List<EarlierCopy.Twin> twins = new ArrayList<>(copy.twins());
+                twinStores.forEach(other -> addTwin(copy.place(), file.recordsByStore.get(other.id()), twins));
+                into.add(new EarlierCopy(copy.place(), copy.size(), copy.state(), twins));
+            }
+        }
+        batch.clear();
+    }
+
+    private boolean isReadFor(Present file, Place place) {
+        ArchiveRecord record = file.recordsByStore.get(store.id());
+        return record != null
+                && record.place().equals(place)
+                && (record.covers(file.state) || file.state.offline() > 0);
+    }
+
+    /** Reads the record of one file in a store. */
+    @FunctionalInterface
+    private interface Records {
+        @Nullable
+        ArchiveRecord in(ArchiveStore store) throws FsException;
+    }
+
+    /** Leaves out the files that are gone or cannot be read. */
+    private Map<Long, Present> files(List<Long> inos) throws FsException {
+        Map<Long, Present> files = new HashMap<>();
+        VolumeIndexes indexes = volume.indexes();
+        if (indexes != null && !inos.isEmpty()) {
+            for (FileFacts file : indexes.facts(inos, false, (_, _) -> {})) {
+                files.put(file.ino(), present(VolumeFile.State.of(file), in -> ArchiveRecord.of(file, in)));
+            }
+            return files;
+        }
+        for (long ino : inos) {
+            try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+                files.put(ino, present(file.state(), in -> ArchiveRecord.of(ino, file, in)));
+            } catch (FsException e) {
+                if (!volume.isAlive()) {
+                    throw e;
+                }
+            }
+        }
+        return files;
+    }
+
+    private Present present(VolumeFile.State state, Records records) throws FsException {
+        Map<Long, ArchiveRecord> byStore = new HashMap<>();
+        for (ArchiveStore in :
+                Stream.concat(Stream.of(store), twinStores.stream()).distinct().toList()) {
+            ArchiveRecord record = records.in(in);
+            if (record != null) {
+                byStore.put(in.id(), record);
+            }
+        }
+        return new Present(state, byStore);
+    }
+}

@@ -1,0 +1,147 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.OnTapeException;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.verify.ObjectSearch.Lost;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Replaces damaged {@linkplain EarlierCopy earlier copies} from their twins. The records in states cannot change, so
+ * the contents have to be found at the old place again. One thread.
+ */
+final class EarlierRepair {
+    private static final String NO_TWIN = "no store that was named has a sound copy that can take its place";
+
+    private final ArchiveStore store;
+    private final List<ArchiveStore> stores;
+    private final HostClock clock;
+    private final Outcomes outcomes;
+
+    /** Is told what has become of each copy. */
+    interface Outcomes {
+        void replaced(Lost<EarlierCopy> damaged) throws IOException;
+
+        /** A twin is cold, and its restore was ordered. */
+        void waits(EarlierCopy copy) throws IOException;
+
+        void lost(Lost<EarlierCopy> damaged, String why) throws IOException;
+    }
+
+    /** Uses the contents of a twin. */
+    @FunctionalInterface
+    private interface Use {
+        /** Returns false if they are not those of the damaged copy. */
+        boolean succeeds(StoredObject twin) throws IOException;
+    }
+
+    EarlierRepair(ArchiveStore store, List<ArchiveStore> stores, HostClock clock, Outcomes outcomes) {
+        this.store = store;
+        this.stores = stores;
+        this.clock = clock;
+        this.outcomes = outcomes;
+    }
+
+    void replace(List<Lost<EarlierCopy>> damaged) throws IOException {
+        Map<String, List<Lost<EarlierCopy>>> byPack = new LinkedHashMap<>();
+        for (Lost<EarlierCopy> one : damaged) {
+            Place place = one.copy().place();
+            if (place.isInPack()) {
+                byPack.computeIfAbsent(place.object(), _ -> new ArrayList<>()).add(one);
+            } else if (useTwin(one, twin -> store.rewrite(place, twin))) {
+                outcomes.replaced(one);
+            }
+        }
+        for (List<Lost<EarlierCopy>> together : byPack.values()) {
+            replaceInPack(together);
+        }
+    }
+
+    /** A pack is written once for all its damaged copies. */
+    private void replaceInPack(List<Lost<EarlierCopy>> damaged) throws IOException {
+        Map<Place, PackWriter.Encoded> sound = new HashMap<>();
+        List<Lost<EarlierCopy>> read = new ArrayList<>();
+        for (Lost<EarlierCopy> one : damaged) {
+            if (useTwin(one, twin -> readSmall(one.copy(), twin, sound))) {
+                read.add(one);
+            }
+        }
+        String failure = "";
+        try {
+            if (!read.isEmpty() && !store.rewrite(sound, clock.wallTime().seconds())) {
+                failure = "an agent of an earlier release would not find it in a new pack; upgrade that agent, and"
+                        + " repeat this an hour later";
+            }
+        } catch (IOException e) {
+            store.checkPresent();
+            failure = Reason.of(e);
+        }
+        for (Lost<EarlierCopy> one : read) {
+            if (failure.isEmpty()) {
+                outcomes.replaced(one);
+            } else {
+                outcomes.lost(one, failure);
+            }
+        }
+    }
+
+    private static boolean readSmall(EarlierCopy copy, StoredObject twin, Map<Place, PackWriter.Encoded> sound)
+            throws IOException {
+        if (twin.size() > PackWriter.FILE_BYTES) {
+            return false;
+        }
+        MemorySegment contents = twin.readPart(0, MemorySegment.ofArray(new byte[(int) twin.size()]));
+        PackWriter.Encoded object = PackWriter.encode(copy.place().name(), contents);
+        boolean same = object.name().equals(copy.place().name()) && object.bytes().length == copy.bytes();
+        if (same) {
+            sound.put(copy.place(), object);
+        }
+        return same;
+    }
+
+    /** Tries the twins of a copy in turn. If none serves, it tells the outcome and returns false. */
+    private boolean useTwin(Lost<EarlierCopy> damaged, Use use) throws IOException {
+        String why = NO_TWIN;
+        Map<ArchiveStore, String> cold = new LinkedHashMap<>();
+        for (EarlierCopy.Twin twin : damaged.copy().twins()) {
+            ArchiveStore from = stores.stream()
+                    .filter(one -> one.id() == twin.store())
+                    .findFirst()
+                    .orElseThrow();
+            try (StoredObject object = from.open(twin.place())) {
+                if (object.size() == damaged.copy().size() && use.succeeds(object)) {
+                    return true;
+                }
+            } catch (OnTapeException e) {
+                why = "its other copy is on tape, which is read only for files of the volume";
+            } catch (ColdObjectException e) {
+                cold.put(from, e.name());
+            } catch (IOException e) {
+                store.checkPresent();
+                why = Reason.of(e);
+            }
+        }
+        for (Map.Entry<ArchiveStore, String> twin : cold.entrySet()) {
+            try {
+                twin.getKey().storage().orderRestore(twin.getValue());
+                outcomes.waits(damaged.copy());
+                return false;
+            } catch (IOException e) {
+                why = Reason.of(e);
+            }
+        }
+        outcomes.lost(damaged, why);
+        return false;
+    }
+}

@@ -1,0 +1,282 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.GivenUpObjectException;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.VerifyRound.Counts;
+import org.scoutfs.archive.verify.ObjectSearch.Lost;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Verifies and repairs the {@linkplain EarlierCopy copies that only earlier states need}. A prune may run meanwhile: a
+ * copy counts as damaged only if its state is still there after the read has failed. One thread.
+ */
+final class EarlierVerifier implements EarlierRepair.Outcomes {
+    private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_POLL_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final List<ArchiveStore> stores;
+    private final HostClock clock;
+    private final AgentLog log;
+    private final Verifier.Options options;
+    private final TableRenewal tables;
+    private final Catalog catalog;
+    private final ObjectSearch search;
+    private final LostMoves moves;
+
+    /** Copies that wait for a restore. */
+    private EarlierCopies cold = new EarlierCopies();
+    /** Copies that wait for the search through all packs. */
+    private EarlierCopies unplaced = new EarlierCopies();
+    /** False while the copies that were sought in all packs are read again. */
+    private boolean searchesPacks = true;
+
+    private @Nullable List<CatalogState> presentHistory;
+    private Counts counts = Counts.NONE;
+    private long replaced;
+
+    /** @param stores all that were named */
+    EarlierVerifier(
+            Volume volume,
+            ArchiveStore store,
+            List<ArchiveStore> stores,
+            HostClock clock,
+            AgentLog log,
+            Verifier.Options options,
+            TableRenewal tables) {
+        this.volume = volume;
+        this.store = store;
+        this.stores = stores;
+        this.clock = clock;
+        this.log = log;
+        this.options = options;
+        this.tables = tables;
+        this.catalog = new Catalog(store.storage(), clock);
+        this.search = new ObjectSearch(store);
+        this.moves = new LostMoves(store, log);
+    }
+
+    /** Reads the catalog. It adds nothing for a tape store, whose cartridges are verified as a whole. */
+    void list(EarlierCopies into) throws FsException, IOException {
+        if (!store.isTape()) {
+            log.progress("listing the copies of earlier states");
+            new EarlierListing(volume, store, options.repair() ? stores : List.of(), into).read(catalog);
+        }
+    }
+
+    void verifyAll() throws FsException, IOException, InterruptedException {
+        try (EarlierCopies all = new EarlierCopies()) {
+            list(all);
+            verify(all);
+        }
+        finish();
+    }
+
+    private void verify(EarlierCopies copies) throws IOException {
+        for (List<EarlierCopy> step = copies.next(); !step.isEmpty(); step = copies.next()) {
+            verify(step);
+        }
+    }
+
+    /** Returns the copies that {@link #verify} will not read, since they are cold. */
+    Set<EarlierCopy> unread(List<EarlierCopy> copies) throws IOException {
+        return options.restoreCold()
+                ? Set.of()
+                : search.find(copies, EarlierCopy::place).unread().collect(Collectors.toSet());
+    }
+
+    /** Cold copies are only ordered, and read by {@link #finish}. */
+    void verify(List<EarlierCopy> copies) throws IOException {
+        List<Lost<EarlierCopy>> failed = new ArrayList<>();
+        List<EarlierCopy> warm = copies;
+        if (!options.restoreCold()) {
+            ObjectSearch.Found<EarlierCopy> found = search.find(copies, EarlierCopy::place);
+            count(new Counts(0, 0, found.cold().size(), 0, 0));
+            found.rewritten().forEach(one -> tables.leftUnverified(one.why()));
+            failed.addAll(found.lost());
+            warm = found.warm();
+        }
+        Set<Place> sound = readTogether(warm);
+        Set<String> coldObjects = new HashSet<>();
+        for (EarlierCopy copy : warm) {
+            if (coldObjects.contains(copy.place().object())) {
+                waits(copy);
+            } else if (!sound.contains(copy.place())) {
+                try {
+                    if (!readAlone(copy)) {
+                        coldObjects.add(copy.place().object());
+                        waits(copy);
+                    }
+                } catch (ObjectException e) {
+                    failed.add(new Lost<>(copy, e));
+                }
+            }
+        }
+        handle(failed);
+        log.progress("verified " + Counted.of(counts.copies(), "object") + " of earlier states");
+    }
+
+    private Set<Place> readTogether(List<EarlierCopy> copies) throws IOException {
+        Set<Place> sound = new HashSet<>();
+        for (SmallObjects group :
+                SmallObjects.group(copies.stream().map(EarlierCopy::place).toList())) {
+            List<SmallObjects.Contents> read = group.read(store);
+            tables.readTogether(group, read);
+            for (SmallObjects.Contents contents : read) {
+                sound.add(contents.place());
+                count(new Counts(1, contents.bytes().length, 0, 0, 0));
+            }
+        }
+        return sound;
+    }
+
+    /** Returns false if the copy waits for a restore. */
+    private boolean readAlone(EarlierCopy copy) throws IOException {
+        try (StoredObject object = store.open(copy.place())) {
+            tables.read(copy.place(), object, object::readAll);
+            count(new Counts(1, object.dataBytes(), 0, 0, 0));
+            return true;
+        } catch (ColdObjectException e) {
+            if (!options.restoreCold()) {
+                // It has become cold since it was compared.
+                count(new Counts(0, 0, 1, 0, 0));
+                return true;
+            }
+            try {
+                store.storage().orderRestore(e.name());
+            } catch (NoSuchFileException pruned) {
+                // The next attempt finds it missing.
+            }
+            return false;
+        }
+    }
+
+    private void handle(List<Lost<EarlierCopy>> failed) throws IOException {
+        List<Lost<EarlierCopy>> repairable = new ArrayList<>();
+        Map<CatalogState, Boolean> kept = new HashMap<>();
+        for (Lost<EarlierCopy> one : failed) {
+            CatalogState state = one.copy().state();
+            if (!kept.containsKey(state)) {
+                kept.put(state, catalog.has(state));
+            }
+            if (!kept.get(state) || one.why() instanceof GivenUpObjectException) {
+                continue;
+            }
+            if (!options.repair() || !(one.why() instanceof DamagedObjectException)) {
+                report(one, "");
+            } else if (searchesPacks && moves.add(one.copy().place())) {
+                unplaced.add(one.copy());
+            } else {
+                repairable.add(one);
+            }
+        }
+        new EarlierRepair(store, stores, clock, this).replace(repairable);
+    }
+
+    @Override
+    public void replaced(Lost<EarlierCopy> damaged) throws IOException {
+        replaced++;
+        log.plain(describe(damaged) + "; made anew");
+    }
+
+    @Override
+    public void waits(EarlierCopy copy) throws IOException {
+        cold.add(copy);
+    }
+
+    @Override
+    public void lost(Lost<EarlierCopy> damaged, String why) throws IOException {
+        report(damaged, "; this version is lost in this store: " + why);
+    }
+
+    private void report(Lost<EarlierCopy> damaged, String end) throws IOException {
+        count(new Counts(0, 0, 0, 1, 0));
+        log.problem(describe(damaged) + end);
+    }
+
+    private String describe(Lost<EarlierCopy> damaged) throws IOException {
+        CatalogState state = damaged.copy().state();
+        long ino = damaged.copy().place().name().ino();
+        presentHistory = presentHistory == null ? catalog.lastHistory() : presentHistory;
+        // In another history the number was that of another file.
+        String file = presentHistory.contains(state) ? volume.name(ino) : "inode " + Long.toUnsignedString(ino);
+        return file + ", as the state of " + Instant.ofEpochSecond(state.unixSeconds()) + " has it: "
+                + damaged.why().getMessage();
+    }
+
+    private void count(Counts more) {
+        counts = counts.plus(more);
+    }
+
+    /** Whether some copy has been left to {@link #finish}. */
+    boolean isWaiting() {
+        return cold.added() + unplaced.added() > 0;
+    }
+
+    /** Verifies the copies that wait for a restore, or for a list of moves. */
+    void finish() throws IOException, InterruptedException {
+        awaitCold();
+        moves.rebuild();
+        searchesPacks = false;
+        try (EarlierCopies again = unplaced) {
+            unplaced = new EarlierCopies();
+            verify(again);
+            awaitCold();
+        } finally {
+            searchesPacks = true;
+        }
+    }
+
+    private void awaitCold() throws IOException, InterruptedException {
+        if (cold.added() > 0) {
+            log.info("waiting for " + Counted.of(cold.added(), "copy", "copies")
+                    + " of earlier states in cold storage; the restores are ordered, and go on if this command"
+                    + " is ended");
+        }
+        for (long pause = FIRST_POLL_NANOS; cold.added() > 0; pause = Math.min(MAX_POLL_NANOS, pause + pause / 2)) {
+            clock.sleep(pause);
+            try (EarlierCopies again = cold) {
+                cold = new EarlierCopies();
+                verify(again);
+            }
+        }
+    }
+
+    Counts counts() {
+        return counts;
+    }
+
+    /** Returns the end of the summary line; nothing if there were no such copies. */
+    String summary() {
+        return counts.equals(Counts.NONE) && replaced == 0
+                ? ""
+                : "; copies that only earlier states need: sound " + counts.copies() + ", damaged " + counts.damaged()
+                        + (replaced == 0 ? "" : ", replaced " + replaced)
+                        + (counts.cold() == 0 ? "" : ", cold " + counts.cold());
+    }
+}

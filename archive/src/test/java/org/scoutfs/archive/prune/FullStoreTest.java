@@ -1,0 +1,116 @@
+package org.scoutfs.archive.prune;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.GivenUpObjectException;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.verify.Verifier;
+
+/** A store that has no room for the next state of its catalog. */
+@SuppressWarnings("NullAway.Init")
+class FullStoreTest {
+    @TempDir
+    private Path dir;
+
+    private PruneFixture f;
+    private final List<Place> removed = new ArrayList<>();
+    private final List<Place> present = new ArrayList<>();
+
+    /**
+     * The latest state names a large file and a pack that are removed, and a large file and a pack that partly are not.
+     */
+    private void make(int version) throws Exception {
+        f = new PruneFixture(dir, version);
+        List<Long> gone = new ArrayList<>(f.archived(2, 100));
+        gone.add(f.archived(PruneFixture.LARGE));
+        List<Long> mixed = f.archived(2, 100);
+        present.add(f.place(mixed.getFirst()));
+        present.add(f.place(f.archived(PruneFixture.LARGE)));
+        f.publish();
+        for (long ino : gone) {
+            removed.add(f.place(ino));
+            f.volume.unlink(ino);
+        }
+        f.volume.unlink(mixed.getLast());
+        f.storage.locks.add(ArchiveStore.LOCK);
+        f.storage.atQuota = true;
+    }
+
+    private void assertNothingIsGivenUp() throws Exception {
+        f.assertNothingIsLost();
+        assertThat(f.store.givenUp().notes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void copiesOfRemovedFilesGoAndTheStoreSaysSo(int version) throws Exception {
+        make(version);
+        assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
+        assertThat(f.output()).contains("the store is full, so prune gave up");
+        for (Place place : present) {
+            assertThat(f.contents(place)).isNotEmpty();
+        }
+        f.pass(2 * PruneFixture.DAY);
+        f.run(0, 0, false);
+        for (Place place : removed) {
+            assertThatThrownBy(() -> f.contents(place))
+                    .isInstanceOf(GivenUpObjectException.class)
+                    .hasMessageContaining("to make room");
+        }
+        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), false);
+        verifier.verifyAll();
+        verifier.finish();
+        assertThat(verifier.damaged()).isZero();
+
+        f.storage.atQuota = false;
+        f.publish();
+        f.prune();
+        assertNothingIsGivenUp();
+    }
+
+    @Test
+    void aPastThatIsToBeKeptStays() throws Exception {
+        make(4);
+        f.pass(PruneFixture.DAY);
+        assertThat(f.run(0, 1, false).objects()).isZero();
+        assertNothingIsGivenUp();
+    }
+
+    @Test
+    void aStoreThatFailsNowAndThenIsNotFull() throws Exception {
+        make(4);
+        f.storage.atQuota = false;
+        int[] failures = {3};
+        f.storage.before = (method, name) -> {
+            if (method.equals("put") && name.startsWith("objects/") && failures[0]-- > 0) {
+                throw new IOException("timed out");
+            }
+        };
+        assertThat(f.run(0, 0, false).objects()).isZero();
+        assertNothingIsGivenUp();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "catalog/"})
+    void nothingGoesWithoutItsNote(String refused) throws Exception {
+        make(4);
+        f.storage.before = (method, name) -> {
+            if (method.equals("put") && name.startsWith(refused)) {
+                throw new IOException("the quota is exceeded");
+            }
+        };
+        assertThat(f.run(0, 0, false).problems()).isOne();
+        assertThat(f.output()).contains("give it a little more room or quota");
+        assertNothingIsGivenUp();
+    }
+}

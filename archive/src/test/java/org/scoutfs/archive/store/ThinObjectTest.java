@@ -1,0 +1,203 @@
+package org.scoutfs.archive.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.AgentFixture.bytes;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStorage;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.device.Seeds;
+import org.scoutfs.format.Timespec;
+
+/** Objects that leave out the blocks of zeros within their parts. */
+@SuppressWarnings("NullAway.Init")
+class ThinObjectTest {
+    private static final int PART = ArchiveStore.PART_BYTES;
+    private static final int BLOCK = DataBlocks.BLOCK_BYTES;
+
+    @TempDir
+    private Path dir;
+
+    private TestStorage storage;
+    private ArchiveStore store;
+
+    @BeforeEach
+    void create() throws IOException {
+        TestStores.createPacked(dir, 7, 9);
+        storage = new TestStorage(dir);
+        store = storage.open();
+    }
+
+    /** Returns contents that have data in some blocks only. */
+    private static byte[] thin(int size, int... blocks) {
+        byte[] contents = new byte[size];
+        for (int block : blocks) {
+            System.arraycopy(bytes(block, BLOCK), 0, contents, block * BLOCK, Math.min(BLOCK, size - block * BLOCK));
+        }
+        return contents;
+    }
+
+    private static Place write(ArchiveStore into, byte[] contents, long holeBytes) throws IOException {
+        try (ObjectWriter writer = into.write(new FileVersion(5, 6, contents.length, holeBytes, Timespec.ZERO))) {
+            for (int at = 0; at < contents.length; at += PART) {
+                writer.part(MemorySegment.ofArray(contents).asSlice(at, Math.min(PART, contents.length - at)));
+            }
+            return writer.finish();
+        }
+    }
+
+    private Place writeThin(byte[] contents) throws IOException {
+        return write(store, contents, contents.length * 3L / 4);
+    }
+
+    private static boolean has(ArchiveStore store, Place place, byte[] contents) throws IOException {
+        byte[] read = new byte[contents.length];
+        Arrays.fill(read, (byte) 1);
+        try (StoredObject object = store.open(place)) {
+            for (long part = 0; part < object.endPart(); part++) {
+                object.readPart(part, MemorySegment.ofArray(read).asSlice(part * PART));
+            }
+        }
+        return Arrays.equals(read, contents);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 100, BLOCK, BLOCK + 5, 2 * BLOCK + 129})
+    void anyBlocksComeBackAndTheOthersTakeNoRoom(int end) throws IOException {
+        Random random = new Random(Seeds.next("ThinObjectTest"));
+        int size = 2 * PART + end;
+        IntStream nearEdges = IntStream.of(0, 1, 1023, 1024, 2047, 2048, 2049, 2050)
+                .filter(block -> block * BLOCK < size && random.nextBoolean());
+        int[] blocks = IntStream.concat(nearEdges, random.ints(20, 0, 2048)).toArray();
+        byte[] contents = thin(size, blocks);
+        Place place = writeThin(contents);
+        assertThat(has(store, place, contents)).isTrue();
+        assertThat(Files.size(TestStores.path(store, place))).isLessThan((blocks.length + 1L) * BLOCK);
+        assertThat(store.search(5, 6)).isEqualTo(place);
+    }
+
+    @Test
+    void eachPartIsVerifiedAloneWithOneRead() throws IOException {
+        byte[] contents = thin(
+                8 * PART,
+                IntStream.concat(IntStream.range(1000, 2100), IntStream.of(7 * 1024 + 3))
+                        .toArray());
+        Place place = writeThin(contents);
+        try (StoredObject object = store.open(place)) {
+            storage.reads.clear();
+            for (long part : new long[] {1, 0}) {
+                MemorySegment expected = MemorySegment.ofArray(contents).asSlice(part * PART, PART);
+                assertThat(object.readPart(part, MemorySegment.ofArray(new byte[PART]))
+                                .mismatch(expected))
+                        .isEqualTo(-1);
+                assertThat(object.matches(part, expected)).isTrue();
+            }
+            assertThat(storage.reads).hasSize(2);
+            assertThat(object.nextStored(3)).isEqualTo(7);
+            assertThat(object.dataBytes()).isEqualTo(1101L * BLOCK + 3 * DataBlocks.MAP_BYTES);
+        }
+    }
+
+    @Test
+    void aChangedByteIsSeenInBlocksMapAndTable() throws IOException {
+        byte[] contents = thin(PART / 2, 3, 500);
+        Place place = writeThin(contents);
+        byte[] stored = Files.readAllBytes(TestStores.path(store, place));
+        for (int at = 2 * BLOCK - 2; at < stored.length; at += 7) {
+            byte[] damaged = stored.clone();
+            damaged[at] ^= 1;
+            Files.write(TestStores.path(store, place), damaged);
+            assertThatThrownBy(() -> has(store, place, contents))
+                    .as("byte %d", at)
+                    .isInstanceOf(DamagedObjectException.class);
+        }
+    }
+
+    /** A bucket takes up an upload that has the same name and the same bytes. */
+    @Test
+    void aSecondAttemptWritesTheSameBytesUnderTheSameName() throws IOException {
+        byte[] contents = thin(PART + 1, 3, 1024);
+        Place place = writeThin(contents);
+        byte[] first = Files.readAllBytes(TestStores.path(store, place));
+        Files.delete(TestStores.path(store, place));
+        assertThat(write(storage.open(), contents, contents.length * 3L / 4)).isEqualTo(place);
+        assertThat(TestStores.path(store, place)).hasBinaryContent(first);
+    }
+
+    @Test
+    void filesThatWouldSaveLittleKeepTheirFormAndTheStoreItsVersion() throws IOException {
+        Place halfFull = write(store, thin(PART, 3), PART / 2 - BLOCK);
+        Place small = write(store, thin(PackWriter.FILE_BYTES), PackWriter.FILE_BYTES);
+        assertThat(Files.size(TestStores.path(store, halfFull))).isGreaterThan(PART);
+        assertThat(small.name().isOf(MemorySegment.ofArray(thin(PackWriter.FILE_BYTES))))
+                .isTrue();
+        assertThat(storage.open().version()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"time 1\n", "store_version 4\n"})
+    void theVersionRisesOnlyAnHourAfterTheLastReportOfAnEarlierRelease(String report) throws IOException {
+        byte[] contents = thin(PART, 3);
+        store.statuses().save("old", report);
+        store.statuses().save("new", AgentStatuses.KNOWS + " " + ArchiveStore.VERSION + "\n");
+        assertThat(Files.size(TestStores.path(store, writeThin(contents)))).isGreaterThan(PART);
+        assertThat(storage.open().version()).isEqualTo(4);
+
+        Files.setLastModifiedTime(dir.resolve("status/old"), FileTime.fromMillis(1000));
+        assertThat(Files.size(TestStores.path(store, writeThin(contents)))).isLessThan(2 * BLOCK);
+        assertThat(storage.open().version()).isEqualTo(6);
+    }
+
+    @Test
+    void aProcessThatOpenedTheStoreEarlierDoesNotLowerItsVersion() throws IOException {
+        Path root = dir.resolve("three");
+        TestStores.createVersion3(root, 7, 9);
+        ArchiveStore prune = ArchiveStore.open(root, 1);
+        write(ArchiveStore.open(root, 2), thin(PART, 3), PART - BLOCK);
+        prune.raiseVersion(ArchiveStore.MOVES_VERSION);
+        assertThat(ArchiveStore.open(root, 3).version()).isEqualTo(6);
+    }
+
+    @Test
+    void aStoreOfVersionOneKeepsItsFormAndSeeksOverBlocks() throws Exception {
+        Path root = dir.resolve("one");
+        TestStores.createVersion1(root, 7, 9);
+        ArchiveStore old = ArchiveStore.open(root, 1);
+        byte[] contents = thin(PART + 10, 3);
+        Place place = write(old, contents, PART - BLOCK);
+        assertThat(has(old, place, contents)).isTrue();
+        assertThat(old.version()).isOne();
+        Process du = new ProcessBuilder("du", "-k", TestStores.path(old, place).toString()).start();
+        assertThat(Long.parseLong(new String(du.getInputStream().readAllBytes(), UTF_8).split("\t", -1)[0]))
+                .isLessThan(1024);
+    }
+
+    @Test
+    void aRewriteLeavesOtherContentsThatHaveGotTheName() throws IOException {
+        byte[] lost = bytes(1, 5000);
+        byte[] later = bytes(2, 5000);
+        Place place = write(store, lost, 0);
+        Place twin = write(store, lost, 0);
+        Files.delete(TestStores.path(store, place));
+        Place other = write(store, later, 0);
+        assertThat(other.in()).isEqualTo(place.in());
+        try (StoredObject source = store.open(twin)) {
+            assertThat(store.rewrite(place, source)).isFalse();
+        }
+        assertThat(has(store, other, later)).isTrue();
+    }
+}

@@ -1,0 +1,243 @@
+package org.scoutfs.archive.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.scoutfs.archive.AgentFixture.bytes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.VerifyRound;
+import org.scoutfs.archive.store.VerifyState;
+
+/** The copies that only earlier states of the catalog need, with the real engine. */
+@SuppressWarnings("NullAway.Init")
+class EarlierCopiesTest {
+    private static final int SMALL = 5000;
+    private static final int LARGE = PackWriter.FILE_BYTES + 1;
+    private static final String EARLIER = "; copies that only earlier states need: ";
+
+    private FixityFixture f;
+
+    @BeforeEach
+    void make(@TempDir Path dir) throws Exception {
+        f = new FixityFixture(dir);
+    }
+
+    @AfterEach
+    void close() {
+        f.close();
+    }
+
+    /** Makes files that both stores and both catalogs have. */
+    private List<Long> saved(int... sizes) throws Exception {
+        List<Long> inos = new ArrayList<>();
+        for (int size : sizes) {
+            inos.add(f.create(bytes(inos.size(), size)));
+        }
+        save();
+        return inos;
+    }
+
+    private void save() throws Exception {
+        assertThat(f.archive(f.packed) + f.archive(f.plain)).isZero();
+        f.publish(f.packed);
+        f.publish(f.plain);
+    }
+
+    private Verifier verifyAll(ArchiveStore store, boolean repair) throws Exception {
+        f.volume.sync();
+        Verifier verifier = f.verifier(store, repair);
+        verifier.verifyAll();
+        verifier.finish();
+        return verifier;
+    }
+
+    private static void damage(ArchiveStore store, Place place, String how) throws IOException {
+        Path object = TestStores.path(store, place);
+        byte[] bytes = Files.readAllBytes(object);
+        int at = place.in() == null ? 0 : (int) place.in().offset();
+        bytes[at]++;
+        if (how.equals("missing")) {
+            Files.delete(object);
+        } else {
+            Files.write(object, how.equals("cut") ? Arrays.copyOf(bytes, at) : bytes);
+        }
+    }
+
+    @Test
+    void copiesOfRemovedAndOverwrittenFilesAreReadAndTheirDamageIsNamed() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> inos = saved(SMALL, SMALL, LARGE, SMALL);
+            assertThat(verifyAll(f.packed, false).summary()).endsWith("present version 0");
+            Place overwritten = f.record(inos.get(1), f.packed).place();
+            Place removed = f.record(inos.get(2), f.packed).place();
+            f.remove(inos.get(0));
+            f.remove(inos.get(2));
+            f.write(inos.get(1), 0, new byte[1]);
+            save();
+            assertThat(verifyAll(f.packed, false).summary())
+                    .startsWith("verified 2 objects")
+                    .endsWith("present version 0" + EARLIER + "sound 3, damaged 0");
+
+            damage(f.packed, overwritten, "flipped");
+            damage(f.packed, removed, "missing");
+            assertThat(verifyAll(f.packed, false).damaged()).isEqualTo(2);
+            assertThat(f.lines.toString())
+                    .contains("/f1, as the state of ", "inode " + inos.get(2) + ", as the state of ");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flipped", "cut", "missing"})
+    void aRepairReplacesThemFromAnotherStore(String how) throws Exception {
+        f.cluster.run(() -> {
+            long thin = f.create(bytes(9, SMALL));
+            f.truncate(thin, 3 << 20);
+            List<Long> inos = saved(SMALL, SMALL, SMALL, LARGE);
+            inos.add(thin);
+            List<Place> places = List.of(
+                    f.record(inos.get(1), f.packed).place(),
+                    f.record(inos.get(3), f.packed).place(),
+                    f.record(thin, f.packed).place());
+            Place plain = f.record(inos.get(3), f.plain).place();
+            for (long ino : inos) {
+                f.remove(ino);
+            }
+            for (Place place : places) {
+                damage(f.packed, place, how);
+            }
+
+            assertThat(verifyAll(f.packed, true).damaged())
+                    .as(f.lines.toString())
+                    .isZero();
+            assertThat(verifyAll(f.packed, false).summary()).endsWith(EARLIER + "sound 5, damaged 0");
+            damage(f.plain, plain, how);
+            assertThat(verifyAll(f.plain, true).summary()).endsWith("damaged 0, replaced 1");
+            assertThat(verifyAll(f.plain, false).damaged()).isZero();
+        });
+    }
+
+    @Test
+    void withoutASoundTwinTheVersionIsLost() throws Exception {
+        f.cluster.run(() -> {
+            long ino = saved(SMALL).getFirst();
+            damage(f.packed, f.record(ino, f.packed).place(), "flipped");
+            damage(f.plain, f.record(ino, f.plain).place(), "flipped");
+            f.remove(ino);
+            assertThat(verifyAll(f.packed, true).damaged()).isOne();
+            assertThat(f.lines.toString()).contains("this version is lost in this store");
+        });
+    }
+
+    @Test
+    void theRepairOfAFileAlsoMendsThePlaceThatStatesName() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> inos = List.of(f.create(bytes(1, SMALL)), f.create(bytes(2, LARGE)));
+            assertThat(f.archive(f.packed)).isZero();
+            f.publish(f.packed);
+            for (long ino : inos) {
+                damage(f.packed, f.record(ino, f.packed).place(), "flipped");
+            }
+            assertThat(verifyAll(f.packed, true).summary())
+                    .contains("made anew 2")
+                    .endsWith("replaced 2");
+            assertThat(verifyAll(f.packed, false).damaged()).isZero();
+        });
+    }
+
+    @Test
+    void whatAPruneRemovesMeanwhileIsNoDamage() throws Exception {
+        f.cluster.run(() -> {
+            for (long ino : saved(SMALL, LARGE)) {
+                f.remove(ino);
+            }
+            f.publish(f.packed);
+            EarlierVerifier earlier = f.verifier(f.packed, false).earlier();
+            try (EarlierCopies copies = new EarlierCopies()) {
+                earlier.list(copies);
+                f.prune();
+                List<EarlierCopy> listed = copies.next();
+                assertThat(listed).hasSize(2);
+                earlier.verify(listed);
+            }
+            assertThat(earlier.counts()).isEqualTo(VerifyRound.Counts.NONE);
+        });
+    }
+
+    @Test
+    void aDamagedStateDoesNotHideTheCopiesOfOthers() throws Exception {
+        f.cluster.run(() -> {
+            f.remove(saved(SMALL).getFirst());
+            f.publish(f.packed);
+            List<String> states = new ArrayList<>();
+            f.packed.storage().forEach("catalog/states/", state -> states.add(state.name()));
+            f.packed.storage().put(states.getLast(), new byte[1]);
+            assertThat(verifyAll(f.packed, false).summary()).endsWith("catalog 1" + EARLIER + "sound 1, damaged 0");
+        });
+    }
+
+    private String run(long budget, boolean restoreCold) throws Exception {
+        ScheduledVerification run = new ScheduledVerification(
+                f.volume,
+                f.storage.open(),
+                f.sources(),
+                f.clock,
+                f.log,
+                new ScheduledVerification.Options(budget, 0, null, restoreCold, false));
+        return run.run() + " " + run.summary();
+    }
+
+    @Test
+    void scheduledRunsGoOnWithinTheirBudget() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL, SMALL, SMALL);
+            Place last = f.record(inos.getLast(), f.packed).place();
+            for (long ino : inos.subList(1, 6)) {
+                f.remove(ino);
+            }
+            f.volume.sync();
+            damage(f.packed, last, "flipped");
+            long budget = 2 * SMALL + 1000;
+
+            assertThat(run(budget, false))
+                    .startsWith("true verified 1 ")
+                    .endsWith("sound 1, damaged 0; the next run goes on");
+            assertThat(run(budget, false))
+                    .startsWith("true verified 0 ")
+                    .endsWith("sound 2, damaged 0; the next run goes on");
+            assertThat(run(budget, false)).startsWith("false").endsWith("sound 1, damaged 1; the round is complete");
+            assertThat(ScheduledVerification.saved(f.packed)
+                            .round(VerifyState.Part.READ)
+                            .counts()
+                            .copies())
+                    .isEqualTo(5);
+            assertThat(run(budget, false)).as("the next round").endsWith("sound 1, damaged 0; the next run goes on");
+        });
+    }
+
+    @Test
+    void coldOnesAreComparedAndRestoredOnlyOnRequest() throws Exception {
+        f.cluster.run(() -> {
+            for (long ino : saved(SMALL, SMALL, LARGE)) {
+                f.remove(ino);
+            }
+            f.storage.cold = name -> !f.storage.ordered.contains(name);
+            assertThat(run(1L << 40, false)).contains("sound 0, damaged 0, cold 3");
+            assertThat(f.storage.ordered).isEmpty();
+            assertThat(run(1L << 40, true)).contains("sound 3, damaged 0;");
+        });
+    }
+}

@@ -3,12 +3,20 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.rules.BadRulesException;
+import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Rules;
+import org.scoutfs.archive.rules.RulesCheck;
+import org.scoutfs.archive.rules.RulesPreview;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
@@ -16,10 +24,12 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.NameText;
@@ -31,6 +41,7 @@ import picocli.CommandLine.ParameterException;
 /** {@code scoutfs archive rules}. */
 @Command(
         name = "rules",
+        exitCodeList = {"130:SIGINT has ended the dry run.", "143:SIGTERM has ended the dry run."},
         description = {
             "Show or set the rules by which files are archived and released.",
             "They are kept in the volume, so the agents of all hosts follow them within seconds. A file that has an"
@@ -53,10 +64,14 @@ import picocli.CommandLine.ParameterException;
             "  release = false            never released",
             "  stub, stub_end             so many bytes stay online at each end",
             "",
+            "Names in path and files may have *, ?, [a-z], [!x] and {a,b}, as in a shell. Write [*] or [[] for such a"
+                    + " character itself. A rule that cannot fit is refused.",
+            "",
             "A section [pins] has the size that each user may pin (100G), and the longest time (90d).",
             "",
             "Examples:",
             "  scoutfs archive rules -p /mnt/volume > rules.toml",
+            "  scoutfs archive rules -p /mnt/volume --set rules.toml --dry-run",
             "  scoutfs archive rules -p /mnt/volume --set rules.toml"
         })
 final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
@@ -71,11 +86,16 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "With --set, only check the file.")
+            description =
+                    "With --set, change nothing: check the file, count the files of each rule, and show what would"
+                            + " change for them. This reads the inode of each file.")
     private boolean dryRun;
 
+    @Mixin
+    private ProgressOption progress = new ProgressOption();
+
     @Override
-    public Integer call() throws FsException {
+    public Integer call() throws FsException, IOException {
         if (dryRun && file == null) {
             throw new ParameterException(commandLine(), "--dry-run needs --set");
         }
@@ -83,14 +103,13 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             List<ArchiveStore> stores = target.stores().isEmpty() ? List.of() : target.stores(host);
             try (Volume volume = target.volume(stores)) {
                 requireRules(volume);
-                if (file == null) {
-                    show(StoredRules.read(volume));
-                } else {
-                    set(volume, file, stores, host);
+                if (file != null) {
+                    return set(volume, file, stores, host);
                 }
+                show(StoredRules.read(volume));
+                return 0;
             }
         }
-        return 0;
     }
 
     /** Without the right the attribute would seem to be missing. */
@@ -117,11 +136,21 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         if (text.isBlank()) {
             err().println("rules: the volume has none; the options of the agent hold for all files");
         }
+        remarkOnOutdatedPatterns(rules);
         out().print(text);
         out().flush();
     }
 
-    private void set(Volume volume, String name, List<ArchiveStore> stores, Host host) throws FsException {
+    private void remarkOnOutdatedPatterns(@Nullable String rules) {
+        if (rules != null && StoredRules.hasOutdatedPatterns(rules)) {
+            err().println("rules: an earlier release has set the volume's rules, so [, { and \\ stand for themselves in"
+                    + " them; in rules that are set now, write [[], [{] and \\\\ for these characters");
+        }
+    }
+
+    /** Returns the exit code. */
+    private int set(Volume volume, String name, List<ArchiveStore> stores, Host host) throws FsException, IOException {
+        remarkOnOutdatedPatterns(StoredRules.read(volume));
         try {
             String text = read(name);
             String value = StoredRules.encode(
@@ -129,16 +158,55 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                     new StoredRules.Names(RulesCommand::uid, store -> id(store, stores)),
                     host.random().nextLong());
             Rules rules = StoredRules.decode(value);
+            newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
+            if (StoredRules.hasShellPatterns(value)) {
+                err().println("rules: agents of earlier releases do not know [...], {...} and \\ in patterns; under"
+                        + " these rules they archive all files and release none");
+            }
             if (!dryRun) {
                 StoredRules.write(volume, value);
             }
             out().println(Counted.of(rules.all().size(), "rule") + (dryRun ? " would be set" : " set"));
+            return dryRun ? preview(volume, rules, stores) : 0;
         } catch (BadRulesException e) {
             throw new FsException(
                     Errno.EINVAL,
                     name + ", " + e.getMessage(),
                     new Advice("the old rules stay; 'scoutfs archive rules --help' lists the keys"));
         }
+    }
+
+    private RulesCheck newCheck() throws IOException {
+        Path given = NameText.path(target.mountPath()).toAbsolutePath();
+        Path real = given.toRealPath();
+        MountTable table = MountTable.read();
+        MountTable.Entry mount = table.around(real);
+        if (mount == null) {
+            return new RulesCheck(null, List.of());
+        }
+        // A bind mount may show only a part of the volume.
+        List<MountTable.Entry> mounts = table.entries().stream()
+                .filter(other -> other.device().equals(mount.device()) && other.equals(table.at(other.directory())))
+                .toList();
+        Path root = mounts.stream()
+                .filter(other -> other.root().equals("/"))
+                .map(MountTable.Entry::directory)
+                .findFirst()
+                .orElse(null);
+        List<Path> mountPoints =
+                new ArrayList<>(mounts.stream().map(MountTable.Entry::directory).toList());
+        if (real.equals(mount.directory())) {
+            mountPoints.add(given.normalize());
+        }
+        return new RulesCheck(root, mountPoints);
+    }
+
+    private int preview(Volume volume, Rules rules, List<ArchiveStore> stores) throws FsException, IOException {
+        out().flush();
+        RuleBook book = Objects.requireNonNull(RuleBook.of(volume, target.log()));
+        Set<Long> ids = stores.stream().map(ArchiveStore::id).collect(Collectors.toSet());
+        RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);
+        return new RulesDryRun(preview, rules, out(), err()).run(progress);
     }
 
     private static String read(String name) throws FsException {

@@ -60,6 +60,13 @@ class RulesIT {
                 Path scratch = Files.createDirectories(top.resolve("projects/a/tmp/run/deep"));
                 Files.writeString(scratch.resolve("out"), "result");
                 Path image = Files.write(top.resolve("a.png"), image());
+                String tried =
+                        "[[rule]]\nname = 'keep'\nfiles = '*.{png,tif}'\nrelease = false\n[[rule]]\npath = '/no'";
+                assertThat(agent.succeed(SECONDS, "rules", "--set", rulesFile(tried), "--dry-run"))
+                        .contains("2 rules would be set", "line 6: path: the volume has no '/no'")
+                        .containsPattern("keep +1 +12\\S* MiB +/a.png")
+                        .containsPattern("gain a store +1 .*/projects/a/tmp/run/deep/out")
+                        .contains("no file gets the rule 'rule 2'");
                 agent.succeed(SECONDS, "run", "--once");
                 // no agent runs, so a recall would never end
                 assertThat(Programs.succeed(SECONDS, List.of("file", image.toString())))

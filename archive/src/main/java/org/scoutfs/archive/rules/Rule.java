@@ -1,7 +1,10 @@
 package org.scoutfs.archive.rules;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 
@@ -55,5 +58,16 @@ public record Rule(
     /** For a file with several names. */
     int copies() {
         return stores == null ? Integer.MAX_VALUE : stores.size();
+    }
+
+    /** Returns this rule with the stores of another, too. If the other changes anything, the result has both names. */
+    Rule joined(Rule other, boolean keepsOnline) {
+        Set<Long> both = stores == null || other.stores == null
+                ? null
+                : Stream.concat(stores.stream(), other.stores.stream()).collect(Collectors.toUnmodifiableSet());
+        boolean released = releases && !keepsOnline;
+        return Objects.equals(both, stores) && released == releases
+                ? this
+                : new Rule(name + " + " + other.name, both, released, settleSeconds, releaseAfterSeconds, stub);
     }
 }

@@ -96,7 +96,7 @@ public final class RuleBook {
         Directories directories = new Directories(indexes, rules, inodes, this::failed);
         List<RuledFile> ruled = new ArrayList<>();
         for (FileFacts inode : inodes) {
-            ruled.add(new RuledFile(inode, rule(rules, inode, directories)));
+            ruled.add(new RuledFile(inode, rules.of(inode, directories)));
         }
         return new Batch(rules, ruled, directories);
     }
@@ -113,26 +113,5 @@ public final class RuleBook {
             throw why;
         }
         log.problem("cannot read or mark " + volume.name(ino) + ": " + Failures.line(why));
-    }
-
-    private static Rule rule(Rules rules, FileFacts file, Directories directories) {
-        if ((GatewayFlags.of(file) & GatewayFlags.NO_ARCHIVE) != 0) {
-            return Rule.GATEWAY;
-        }
-        if (!rules.needsNames()) {
-            return rules.of(file.stat(), rules.root(), "");
-        }
-        Rule found = null;
-        for (FileFacts.Link link : file.links()) {
-            PathState directory = rules.needsPaths() ? directories.state(link.directory()) : rules.root();
-            if (directory == null) {
-                return Rule.UNKNOWN;
-            }
-            Rule rule = rules.of(file.stat(), directory, link.name());
-            found = found == null ? rule : rules.stronger(found, rule);
-        }
-        // one of the names that were not read may ask for more
-        boolean incomplete = found != null && file.stat().nlink() > FileFacts.MAX_LINKS && found.stores() != null;
-        return found == null || incomplete ? Rule.UNKNOWN : found;
     }
 }

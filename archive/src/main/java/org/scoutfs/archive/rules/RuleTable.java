@@ -16,10 +16,12 @@ import picocli.CommandLine.TypeConversionException;
 /** The values of one table of a file of rules, with errors that name their lines. */
 final class RuleTable {
     private final TomlTable table;
+    private final int line;
 
     /** @param keys all that it may have */
-    RuleTable(TomlTable table, List<String> keys) throws BadRulesException {
+    RuleTable(TomlTable table, int line, List<String> keys) throws BadRulesException {
         this.table = table;
+        this.line = line;
         for (String key : table.keySet()) {
             if (!keys.contains(key)) {
                 throw bad(key, "unknown key; there are " + String.join(", ", keys));
@@ -32,8 +34,18 @@ final class RuleTable {
     }
 
     BadRulesException bad(String key, String cause) {
+        return new BadRulesException(line(key), PastedText.explained(key + ": " + cause));
+    }
+
+    /** Returns the line with which the table begins. */
+    int line() {
+        return line;
+    }
+
+    /** Returns the line of a key, or that of the table if the key is missing. */
+    int line(String key) {
         TomlPosition position = table.inputPositionOf(List.of(key));
-        return new BadRulesException(position == null ? 1 : position.line(), PastedText.explained(key + ": " + cause));
+        return position == null ? line : position.line();
     }
 
     /** Null if it is missing. */
@@ -41,7 +53,7 @@ final class RuleTable {
     RuleTable table(String key, List<String> keys) throws BadRulesException {
         return switch (table.get(List.of(key))) {
             case null -> null;
-            case TomlTable inner -> new RuleTable(inner, keys);
+            case TomlTable inner -> new RuleTable(inner, line(key), keys);
             default -> throw bad(key, "expected a section [" + key + "]");
         };
     }
@@ -54,7 +66,10 @@ final class RuleTable {
             if (!(each instanceof TomlTable inner)) {
                 throw bad(key, "expected sections [[" + key + "]], with two brackets");
             }
-            all.add(new RuleTable(inner, keys));
+            int first = value instanceof TomlArray array
+                    ? array.inputPositionOf(all.size()).line()
+                    : line(key);
+            all.add(new RuleTable(inner, first, keys));
         }
         return all;
     }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.rules.PatternParser.Syntax;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.format.PinLimits;
 import org.tomlj.Toml;
@@ -36,9 +37,17 @@ final class RulesParser {
     private static final List<String> ARCHIVE_KEYS = List.of("stores", "settle", "release_after", "stub", "stub_end");
 
     private final StoredRules.Names names;
+    private final Syntax syntax;
+    private boolean dependsOnSyntax;
 
-    RulesParser(StoredRules.Names names) {
+    RulesParser(StoredRules.Names names, Syntax syntax) {
         this.names = names;
+        this.syntax = syntax;
+    }
+
+    /** Whether a pattern that was read means something else in the other syntax. */
+    boolean dependsOnSyntax() {
+        return dependsOnSyntax;
     }
 
     Rules parse(String id, String text) throws BadRulesException {
@@ -50,21 +59,25 @@ final class RulesParser {
             int line = first.position().line();
             String remark =
                     PastedText.remark(plain.lines().skip(line - 1L).findFirst().orElse(""));
+            if (String.valueOf(first.getMessage()).contains("escape sequence")) {
+                remark = "put a pattern with a backslash between single quotes";
+            }
             throw new BadRulesException(line, first.getMessage() + (remark.isEmpty() ? "" : "; " + remark));
         }
-        RuleTable top = new RuleTable(toml, List.of("rule", "pins"));
-        List<Condition> conditions = new ArrayList<>();
-        List<Rule> rules = new ArrayList<>();
+        RuleTable top = new RuleTable(toml, 1, List.of("rule", "pins"));
+        List<Clause> clauses = new ArrayList<>();
         for (RuleTable table : top.tables("rule", RULE_KEYS)) {
-            conditions.add(condition(table));
-            rules.add(rule(table, "rule " + (rules.size() + 1)));
+            clauses.add(new Clause(
+                    condition(table),
+                    rule(table, "rule " + (clauses.size() + 1)),
+                    !table.flag("release"),
+                    new Clause.Lines(table.line(), table.line("path"), table.line("files"))));
         }
         RuleTable pins = top.table("pins", List.of("size", "time"));
         PinLimits usual = PinLimits.DEFAULT;
         return new Rules(
                 id,
-                conditions,
-                rules,
+                clauses,
                 pins == null
                         ? usual
                         : new PinLimits(pins.size("size", usual.bytes()), pins.seconds("time", usual.seconds())));
@@ -103,7 +116,7 @@ final class RulesParser {
         return new Condition(path(table), files, min, max, owners(table), projects(table));
     }
 
-    private static List<NamePattern> path(RuleTable table) throws BadRulesException {
+    private List<NamePattern> path(RuleTable table) throws BadRulesException {
         String path = table.text("path", "/");
         if (!path.startsWith("/")) {
             throw table.bad("path", "'" + path + "' has to begin with /, which is the root of the volume");
@@ -121,11 +134,16 @@ final class RulesParser {
     }
 
     /** A pasted blank at an end would make a rule that never fits. */
-    private static NamePattern pattern(RuleTable table, String key, String name) throws BadRulesException {
+    private NamePattern pattern(RuleTable table, String key, String name) throws BadRulesException {
         if (!PastedText.strip(name).equals(name)) {
             throw table.bad(key, "'" + name + "' begins or ends with a blank; write ? for one that is meant");
         }
-        return new NamePattern(name);
+        dependsOnSyntax |= PatternParser.dependsOnSyntax(name);
+        try {
+            return PatternParser.parse(name, syntax);
+        } catch (PatternParser.BadPatternException e) {
+            throw table.bad(key, "'" + name + "' " + e.getMessage());
+        }
     }
 
     private Set<Long> owners(RuleTable table) throws BadRulesException {

@@ -62,7 +62,7 @@ class StoredRulesTest {
             directory = directory.below(step);
         }
         FileStat file = new FileStat(0100644, uid, 0, 0, Timespec.ZERO, Timespec.ZERO, 1, size, 9, 0, 0, project);
-        return rules.of(file, directory, steps.getLast());
+        return rules.get(rules.first(file, directory, steps.getLast()));
     }
 
     @ParameterizedTest
@@ -125,6 +125,17 @@ class StoredRulesTest {
         path = "/a "                    | line 3: path: 'a ' begins or ends with a blank
         path = ["/a", "/b"]             | line 3: path: expected one value
         files = "a/b"                   | line 3: files:
+        files = "a[b"                   | line 3: files: 'a[b' has a [ without a ]
+        files = "[]"                    | has a [ without a ]
+        files = "[z-a]"                 | ends before it begins
+        files = "[[:digit:]]"           | write ranges such as
+        files = "*.{a, b}"              | has a blank after a comma
+        files = "f{1..3}"               | has braces without a comma
+        files = 'a\\'                    | ends with a backslash
+        files = "a\\[b"                  | between single quotes
+        files = "{{{{{{{{{{{{{{{{{{"    | braces within each other
+        files = "{a,b,c,d,e}{a,b,c,d}{a,b,c,d}{a,b,c,d}" | more than 256 alternatives
+        path = "/{a/b,c}"               | line 3: path: '{a' has a { without a } in the same name
         owner = "bob"                   | line 3: owner: there is no user 'bob'
         stores = ["/mnt/other"]         | line 3: stores: '/mnt/other' is none of the stores
         stores = []                     | line 3: stores: the list is empty
@@ -143,6 +154,64 @@ class StoredRulesTest {
                 .withMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        *.[ch]          | a.c b.h          | a.o a.ch a.[ch]
+        [a-cx]1         | a1 b1 c1 x1      | d1 -1 A1
+        [!x]            | y 🎬             | x yy
+        [^0-9]*         | a1               | 1a
+        []a-]           | ] a -            | b
+        *.{db,sqlite}   | a.db a.sqlite    | a.dbsqlite a.{db,sqlite}
+        a{,.{b,[,}]}}   | a a.b a., a.}    | a. ab
+        \\[a]\\*\\\\    | [a]*\\           | a*\\ [a]x\\
+        [[]a][{]b,c}    | [a]{b,c}         | ab
+        """)
+    void patternsFitAsInAShell(String pattern, String fitting, String others) throws Exception {
+        for (String key : List.of("files = '", "path = '/")) {
+            Rules rules = parse("[[rule]]\n" + key + pattern + "'\n");
+            assertThat(fitting.split(" ")).allMatch(name -> fits(rules, name));
+            assertThat(others.split(" ")).noneMatch(name -> fits(rules, name));
+        }
+    }
+
+    private static boolean fits(Rules rules, String name) {
+        return !of(rules, "/" + name, 1, 0, 0).equals(Rule.DEFAULT);
+    }
+
+    @Test
+    void patternsThatAnEarlierReleaseHasStoredKeepTheirMeaning() throws Exception {
+        String value = """
+            pin_bytes=1 pin_seconds=1 id=0000000000000001
+            [[rule]]
+            files = ['*.[ch]', '{a', 'b\\', 'c, d']
+            """;
+        Rules rules = StoredRules.decode(value);
+
+        assertThat(List.of("a.[ch]", "{a", "b\\", "c, d")).allMatch(name -> fits(rules, name));
+        assertThat(fits(rules, "a.c")).isFalse();
+        assertThat(StoredRules.hasOutdatedPatterns(value)).isTrue();
+    }
+
+    @Test
+    void anEarlierAgentReleasesNothingUnderPatternsThatItDoesNotKnow() throws Exception {
+        String text =
+                "# it's\r\n[pins]\rsize = '1T'\n\n#\n[[rule]]\nfiles = '*.[ch]'\nrelease = false\n[[rule]]\nstub = 1";
+        String value = StoredRules.encode(text, NAMES, 1);
+        // An earlier release ignores that word.
+        Rules earlier = StoredRules.decode(value.replace(" patterns=shell", ""));
+
+        assertThat(of(earlier, "/a.c", 1, 0, 0).releases()).isFalse();
+        assertThat(of(earlier, "/a.c", 1, 0, 0).stores()).isNull();
+        assertThat(StoredRules.text(value)).isEqualTo(text);
+        assertThat(StoredRules.hasOutdatedPatterns(value)).isFalse();
+        assertThat(PinLimits.parse(value).bytes()).isEqualTo(1L << 40);
+    }
+
+    @Test
+    void rulesWithoutNewPatternsAreStoredAsEarlierAgentsReadThem() throws Exception {
+        assertThat(StoredRules.encode(TEXT, NAMES, 1)).endsWith("user%3Aalice=1000\n" + TEXT);
+    }
+
     @Test
     void deepNestingIsRefused() {
         assertThatExceptionOfType(BadRulesException.class)
@@ -150,8 +219,9 @@ class StoredRulesTest {
     }
 
     @Test
-    void aNameCannotMakeAPatternSlow() {
-        assertThat(new NamePattern("*a".repeat(40) + "b").matches("a".repeat(255)))
+    void aNameCannotMakeAPatternSlow() throws Exception {
+        assertThat(PatternParser.parse("*a".repeat(40) + "b", PatternParser.Syntax.SHELL)
+                        .matches("a".repeat(255)))
                 .isFalse();
     }
 

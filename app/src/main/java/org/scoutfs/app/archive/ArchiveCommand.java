@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
             ExplainCommand.class,
             LogCommand.class,
             LsCommand.class,
+            DeletedCommand.class,
             UndeleteCommand.class,
             RestoreCommand.class,
             AdoptCommand.class,
@@ -54,6 +55,6 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "name what to do: init, run, status, verify, release, stage, state, sums, pin, unpin, rules, explain,"
-                        + " log, ls, undelete, restore, adopt, prune");
+                        + " log, ls, deleted, undelete, restore, adopt, prune");
     }
 }

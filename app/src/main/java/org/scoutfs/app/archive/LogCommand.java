@@ -117,11 +117,14 @@ public final class LogCommand extends ListingCommand {
     }
 
     private static void ask(AgentQuestions questions, String path, Consumer<Row> rows) throws FsException {
+        String missing = "the archive has no file of yours at '" + path + "'";
         try {
             UserPath.Use log = (agent, names) -> agent.log(names, moment -> rows.accept(new LogRow(moment)));
-            if (UserPath.of(path).ask(questions, log)) {
+            UserPath asked = UserPath.of(path);
+            if (asked.ask(questions, log)) {
                 return;
             }
+            missing = asked.withEarlierHistory(missing, questions);
         } catch (FsException e) {
             String message = "'" + path + "': " + Reason.of(e);
             throw switch (e.errno()) {
@@ -134,7 +137,7 @@ public final class LogCommand extends ListingCommand {
         } catch (IOException e) {
             throw new FsException(Failures.errno(e), "'" + path + "': " + Reason.of(e));
         }
-        throw new FsException(Errno.ENOENT, "the archive has no file of yours at '" + path + "'");
+        throw new FsException(Errno.ENOENT, missing);
     }
 
     private record NamedRow(String path, Row row) implements Row {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
+import org.scoutfs.archive.history.ExpiredSum;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.Outcome;
@@ -21,6 +22,7 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.OfflineVersion;
+import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
 
 /** The files of a {@link RestorePlan}, with their contents from the stores. One thread. */
@@ -59,7 +61,7 @@ final class StateFiles implements EarlierFiles {
                 0,
                 item.proj());
         // where contents are is for the agent to say anew
-        List<Xattr> xattrs = inode.xattrs().stream()
+        List<Xattr> xattrs = ExpiredSum.removedFrom(ino, inode).xattrs().stream()
                 .filter(xattr -> !ContentsChoice.isRecord(xattr))
                 .filter(xattr -> !NameText.decode(xattr.name()).equals(OfflineVersion.NAME))
                 .map(xattr -> new Xattr(xattr.name(), xattr.value()))

@@ -6,10 +6,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.RestoringCommand;
 import org.scoutfs.archive.ask.AgentQuestions;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.history.EarlierFile;
 import org.scoutfs.archive.history.HistoryQuestions;
 import org.scoutfs.archive.history.HistoryQuestions.Found;
@@ -19,6 +21,7 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.ioctl.FileCalls;
 import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -48,7 +51,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A directory comes back with the names that it had last. For files that were removed before it, use --at;"
-                    + " 'scoutfs archive log' shows the times. Devices and files of other users are left out.",
+                    + " 'scoutfs archive deleted' shows the times. Devices and files of other users are left out.",
             "",
             "Examples:",
             "  scoutfs archive undelete report.txt",
@@ -63,6 +66,8 @@ final class UndeleteCommand extends RestoringCommand {
 
     /** Further files are waited for one at a time. */
     private static final int MAX_COLD_FILES = 100_000;
+
+    private static final int OWNER_READ_WRITE = 0600;
 
     @Mixin
     private PathList paths = new PathList();
@@ -122,12 +127,13 @@ final class UndeleteCommand extends RestoringCommand {
                 if (mayDefer && cold.size() < MAX_COLD_FILES && isCold(agent, found, target)) {
                     cold.add(given);
                 } else {
-                    restore(agent, found, path, target, clock);
+                    restore(agent, found, path, target, questions, clock);
                 }
                 return true;
             });
             if (!known) {
-                throw Objects.requireNonNull(missing[0]);
+                FsException why = Objects.requireNonNull(missing[0]);
+                throw new FsException(why.errno(), path.withEarlierHistory(Reason.of(why), questions));
             }
         } catch (FsException e) {
             if (e.errno() == Errno.ENXIO) {
@@ -158,7 +164,8 @@ final class UndeleteCommand extends RestoringCommand {
         }
     }
 
-    private void restore(HistoryQuestions agent, Found found, UserPath path, Path target, HostClock clock)
+    private void restore(
+            HistoryQuestions agent, Found found, UserPath path, Path target, AgentQuestions questions, HostClock clock)
             throws FsException {
         long seconds = found.state().unixSeconds();
         show(NamedValues.shownAs("'" + path + "' as of " + LogRow.time(seconds) + "\n")
@@ -166,8 +173,9 @@ final class UndeleteCommand extends RestoringCommand {
                 .signed("time", seconds));
         boolean directory =
                 Modes.isDirectory(found.way().getLast().inode().item().mode());
-        if (!directory && at == null && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            err().println("undelete: '" + target
+        boolean existed = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+        if (!directory && at == null && existed) {
+            remark("'" + target
                     + "' exists; for an earlier version see 'scoutfs archive log', and use --at with --into");
         }
         List<Xattr> mark = directory
@@ -176,7 +184,7 @@ final class UndeleteCommand extends RestoringCommand {
         int names = into == null ? path.namesBelowExisting() : 1;
         EarlierFile top = found.way().get(found.way().size() - names);
         Path name = path.path().getName(path.path().getNameCount() - names);
-        restore(
+        long files = restore(
                 new AskedFiles(agent, found, mark),
                 top.ino(),
                 into == null ? NameText.of(path.existing()) : into,
@@ -184,8 +192,43 @@ final class UndeleteCommand extends RestoringCommand {
                 false,
                 clock);
         if (directory && !isStopped() && !hasFailed(Errno.EDQUOT) && !hasFailed(Errno.EIO)) {
-            finish(target);
+            finish(target, !existed);
         }
+        if (directory && at == null && (existed || files == 0) && !isStopped()) {
+            tellOfEarlierFiles(path, found.state(), questions);
+        }
+    }
+
+    /** After {@code rm dir/*} the last state of the directory is empty, and the user wants an earlier one. */
+    private void tellOfEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
+        LongSummaryStatistics times = new LongSummaryStatistics();
+        try {
+            path.findDeleted(questions, files -> {
+                files.stream()
+                        .filter(file -> file.state().compareTo(restored) < 0)
+                        .forEach(file -> times.accept(file.state().unixSeconds()));
+                return !isStopped();
+            });
+        } catch (FsException | IOException e) {
+            // An agent of an earlier release cannot list them.
+            remark("for files that were removed from '" + path + "' earlier, use --at; 'scoutfs archive log' shows when"
+                    + " it has changed");
+            return;
+        }
+        if (times.getCount() > 0 && !isStopped()) {
+            remark(Counted.of(times.getCount(), "name was", "names were") + " removed from '" + path
+                    + "' earlier, and did not come back; 'scoutfs archive deleted' lists them with their times. For the"
+                    + " last ones, repeat this command with --at '" + LogRow.time(times.getMax()) + "'");
+        }
+        String earlier = path.earlierHistory(questions);
+        if (!earlier.isEmpty()) {
+            remark(earlier);
+        }
+    }
+
+    private void remark(String text) {
+        out().flush();
+        err().println("undelete: " + text);
     }
 
     private static IoctlFile open(Path directory) throws FsException {
@@ -203,11 +246,34 @@ final class UndeleteCommand extends RestoringCommand {
         }
     }
 
-    private static void finish(Path target) {
+    /** @param made whether this run has made the directory */
+    private static void finish(Path target, boolean made) {
+        try {
+            if ((made || unfinished(target) != Long.MAX_VALUE) && !removeMark(target)) {
+                // Even its owner needs permission to read and write it.
+                int mode = (Integer) Files.getAttribute(target, "unix:mode") & Modes.PERMISSIONS;
+                Files.setAttribute(target, "unix:mode", mode | OWNER_READ_WRITE);
+                try {
+                    removeMark(target);
+                } finally {
+                    Files.setAttribute(target, "unix:mode", mode);
+                }
+            }
+        } catch (FsException | IOException e) {
+            // It could not be made, or it is another user's. Then a later run needs --at for a later state.
+        }
+    }
+
+    /** Returns false if the mode of the directory forbids it. */
+    private static boolean removeMark(Path target) throws FsException {
         try (IoctlFile directory = open(target)) {
             FileCalls.removeXattr(directory, UNFINISHED);
+            return true;
         } catch (FsException e) {
-            // It was there before, or its mode forbids this. Then a later run needs --at for a later state.
+            if (e.errno() != Errno.EACCES) {
+                throw e;
+            }
+            return false;
         }
     }
 

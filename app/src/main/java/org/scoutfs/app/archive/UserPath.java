@@ -5,10 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.scoutfs.archive.ask.AgentQuestions;
+import org.scoutfs.archive.history.DeletedFile;
 import org.scoutfs.archive.history.HistoryQuestions;
+import org.scoutfs.archive.history.HistoryQuestions.DeletedPage;
 import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -68,6 +72,13 @@ final class UserPath {
                 given, whole, whole.equals(existing) ? Objects.requireNonNullElse(whole.getParent(), whole) : existing);
     }
 
+    /** As {@link #of}, but a symbolic link to a directory stands for that directory. */
+    static UserPath ofDirectory(String given) throws FsException, IOException {
+        UserPath named = of(given);
+        UserPath followed = Files.isDirectory(named.path) ? of(given + "/.") : named;
+        return new UserPath(given, followed.path, followed.existing);
+    }
+
     private static boolean isDots(Path path) {
         return path.getFileName() != null && NameText.of(path.getFileName()).matches("\\.\\.?");
     }
@@ -87,9 +98,13 @@ final class UserPath {
 
     /** @return whether the agent knew the path on some directory */
     boolean ask(AgentQuestions questions, Use use) throws FsException, IOException {
+        return ask(questions, directories(), use);
+    }
+
+    private boolean ask(AgentQuestions questions, List<Path> directories, Use use) throws FsException, IOException {
         boolean asked = false;
         FsException failure = null;
-        for (Path directory : directories()) {
+        for (Path directory : directories) {
             try (IoctlFile open = IoctlFile.open(NameText.of(directory), OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY)) {
                 List<byte[]> names = new ArrayList<>();
                 for (int i = directory.getNameCount(); i < path.getNameCount(); i++) {
@@ -110,6 +125,84 @@ final class UserPath {
             throw failure;
         }
         return false;
+    }
+
+    /** Receives deleted files. */
+    @FunctionalInterface
+    interface DeletedFiles {
+        /** Gets one answer of the agent, which may have no files. Returns whether to go on. */
+        boolean page(List<DeletedFile> files);
+    }
+
+    /**
+     * Finds the user's deleted files at and below this path, but for those whose paths exist again. It asks on the path
+     * itself and on each directory above it, because any of them may have been removed and made again.
+     */
+    void findDeleted(AgentQuestions questions, DeletedFiles to) throws FsException, IOException {
+        List<Path> nearestFirst = directories().stream()
+                .distinct()
+                .sorted(Comparator.comparingInt(Path::getNameCount).reversed())
+                .toList();
+        long[] searched = {0};
+        ask(questions, nearestFirst, (agent, names) -> {
+            List<Long> from = List.of();
+            do {
+                DeletedPage page = agent.deleted(names, searched[0], from);
+                if (!to.page(page.files().stream().filter(this::isMissing).toList())) {
+                    return true;
+                }
+                from = page.next();
+            } while (!from.isEmpty());
+            searched[0] = (Long) Files.getAttribute(ancestor(names.size()), "unix:ino");
+            return false;
+        });
+    }
+
+    private Path ancestor(int levels) {
+        return levels == 0 ? path : Objects.requireNonNull(ancestor(levels - 1).getParent());
+    }
+
+    private boolean isMissing(DeletedFile file) {
+        return !Files.exists(NameText.path(below(NameText.of(path), file)), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Returns the path of a file that {@link #findDeleted} has found, beginning as the user has typed it. */
+    String shown(DeletedFile file) {
+        return below(given, file);
+    }
+
+    private static String below(String top, DeletedFile file) {
+        return file.names().isEmpty()
+                ? top
+                : file.names().stream()
+                        .map(NameText::decode)
+                        .collect(Collectors.joining("/", top.endsWith("/") ? top : top + "/", ""));
+    }
+
+    /**
+     * Returns what a user has to know if the archive has states that the agent shows to nobody; else an empty text. The
+     * text is empty, too, if the agent cannot tell.
+     */
+    String earlierHistory(AgentQuestions questions) {
+        long[] begin = {0};
+        try {
+            ask(questions, (agent, _) -> {
+                begin[0] = agent.historyBegin();
+                return true;
+            });
+        } catch (FsException | IOException e) {
+            return "";
+        }
+        return begin[0] == 0
+                ? ""
+                : "the volume was restored or repaired before " + LogRow.time(begin[0])
+                        + "; for what it had earlier, ask the administrator";
+    }
+
+    /** Returns a message that a file is missing, followed by {@link #earlierHistory}. */
+    String withEarlierHistory(String message, AgentQuestions questions) {
+        String remark = earlierHistory(questions);
+        return remark.isEmpty() ? message : message + " (" + remark + ")";
     }
 
     /** Those of one file system. The path itself comes last: it may be the top of a mount. */

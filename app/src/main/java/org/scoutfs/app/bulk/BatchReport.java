@@ -71,6 +71,16 @@ final class BatchReport implements Row {
         return failedBatches;
     }
 
+    /** Returns how many files were made. Directories do not count. */
+    synchronized long files() {
+        return copied;
+    }
+
+    /** Whether no name was made or found unchanged. */
+    synchronized boolean isEmpty() {
+        return copied + same + directories == 0;
+    }
+
     /** Counts a name that was made, or found unchanged, without a batch. */
     synchronized void add(FileStat stat, boolean unchanged) {
         count(stat, unchanged);

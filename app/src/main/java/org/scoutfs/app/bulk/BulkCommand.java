@@ -156,6 +156,10 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
         WaitLine.println(spec.commandLine().getErr(), spec.name() + ": " + text);
     }
 
+    final synchronized long failures() {
+        return failures;
+    }
+
     final synchronized boolean hasFailed() {
         return failures > 0;
     }

@@ -33,20 +33,26 @@ public abstract class RestoringCommand extends BulkCommand {
         restoreAll();
     }
 
-    /** @param name of the copy; empty if the directory itself gets the entries */
-    protected final void restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
+    /**
+     * Returns how many files it has made.
+     *
+     * @param name of the copy; empty if the directory itself gets the entries
+     */
+    protected final long restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
             throws FsException {
         String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
         long keptBefore = kept;
+        long failedBefore = failures();
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
         ColdFiles cold = new ColdFiles(clock, this, this::notice);
         try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note, cold)) {
             tree.restore(name, ino);
         }
+        boolean allFailed = made.isEmpty() && failures() > failedBefore;
         row(new Row() {
             @Override
             public String text() {
-                return made.text("restored ", path, "");
+                return allFailed ? "could not restore '" + path + "'\n" : made.text("restored ", path, "");
             }
 
             @Override
@@ -55,6 +61,7 @@ public abstract class RestoringCommand extends BulkCommand {
                 to.unsigned("kept", kept - keptBefore);
             }
         });
+        return made.files();
     }
 
     /** Prints a result. */

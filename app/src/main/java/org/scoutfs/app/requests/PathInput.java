@@ -1,10 +1,17 @@
 package org.scoutfs.app.requests;
 
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.util.HexFormat;
 import java.util.List;
 import org.scoutfs.cli.command.DashArgument;
 import org.scoutfs.error.Errno;
@@ -28,34 +35,67 @@ public final class PathInput {
     /** @param nul whether the paths of a list end with NUL, and not with the line */
     public static void forEach(List<String> arguments, boolean nul, InputStream in, Visitor visitor)
             throws FsException, IOException {
+        forEach(arguments, nul, in, visitor, visitor);
+    }
+
+    /**
+     * As {@link #forEach}, for a visitor that takes a directory for all files in it. What a list names below a
+     * directory that it has just named, as the output of find does, is left out.
+     */
+    static void forEachTree(List<String> arguments, boolean nul, InputStream in, Visitor visitor)
+            throws FsException, IOException {
+        ListedTrees trees = new ListedTrees();
+        forEach(arguments, nul, in, visitor, path -> !trees.add(path) || visitor.path(path));
+    }
+
+    private static void forEach(List<String> arguments, boolean nul, InputStream in, Visitor typed, Visitor listed)
+            throws FsException, IOException {
         DashArgument.requireUnambiguous(arguments);
         for (String path : arguments) {
-            if (!(path.equals("-") ? read(in, nul, visitor) : visitor.path(path))) {
+            if (!(path.equals("-") ? read(in, nul, listed) : typed.path(path))) {
                 return;
             }
         }
     }
 
     private static boolean read(InputStream in, boolean nul, Visitor visitor) throws FsException, IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PushbackInputStream bytes = new PushbackInputStream(in, 2);
+        byte[] start = bytes.readNBytes(2);
+        bytes.unread(start);
+        boolean utf16 = !nul && HexFormat.of().formatHex(start).matches("fffe|feff");
+        // ISO 8859-1 gives a character for each byte, so names need not be UTF-8.
+        Reader text = new BufferedReader(new InputStreamReader(bytes, utf16 ? UTF_16 : ISO_8859_1));
+        StringBuilder line = new StringBuilder();
         for (int next = 0; next >= 0; ) {
-            next = in.read();
+            next = text.read();
             if (next >= 0 && next != (nul ? 0 : '\n')) {
-                if (next == 0 || bytes.size() == MAX_PATH_BYTES) {
-                    throw new FsException(
-                            Errno.EINVAL, "standard input is no list of paths; with NUL bytes, use --null");
-                }
-                bytes.write(next);
+                requirePath(next, line.length());
+                line.append((char) next);
                 continue;
             }
-            String entry = NameText.decode(bytes.toByteArray());
+            String entry =
+                    utf16 ? line.toString() : NameText.decode(line.toString().getBytes(ISO_8859_1));
             String path = nul ? entry : withoutEditorMarks(entry);
             if (!path.isEmpty() && !visitor.path(path)) {
                 return false;
             }
-            bytes.reset();
+            line.setLength(0);
         }
         return true;
+    }
+
+    private static void requirePath(int next, int length) throws FsException {
+        if (next == 0) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "standard input has NUL bytes: use --null for a list from find -print0, and save a list in UTF-16"
+                            + " with a byte order mark, or as UTF-8");
+        }
+        if (length == MAX_PATH_BYTES) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "standard input is no list of paths: one has more than " + MAX_PATH_BYTES + " characters");
+        }
     }
 
     /** A byte order mark and a carriage return stay only if a file has them in its name. */

@@ -30,7 +30,7 @@ public final class UserOptions {
     }
 
     void run(List<String> arguments, UserFiles files) throws FsException, IOException {
-        PathInput.forEach(arguments, nul, System.in, path -> {
+        PathInput.forEachTree(arguments, nul, System.in, path -> {
             files.add(path);
             return true;
         });

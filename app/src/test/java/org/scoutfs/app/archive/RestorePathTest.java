@@ -40,6 +40,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 
 /** {@code archive restore --path} from two stores. */
@@ -102,6 +103,29 @@ class RestorePathTest {
         Files.delete(into.resolve("d/saved"));
         assertThat(restore("/d/saved").exitCode()).isZero();
         assertThat(into.resolve("saved")).hasContent("before");
+    }
+
+    @Test
+    void aGivenSumOfAnEarlierVersionDoesNotComeBack() throws FsException, IOException {
+        Node file = states.create("/file", "changed");
+        file.archive(one);
+        file.xattrs.put("user.checksum.sha256", "a".repeat(64));
+        file.xattrs.put("user.other", "1");
+        file.xattrs.merge(one.recordName(), " earlier=" + "a".repeat(64), String::concat);
+        CatalogState state = states.publish();
+
+        RestorePlan plan = RestorePlan.ofPath(states.stores, WrittenStates.catalog(one), state, List.of());
+        assertThat(new StateFiles(plan).inode(file.ino).xattrs())
+                .map(xattr -> NameText.decode(xattr.name()))
+                .containsExactly("user.other");
+    }
+
+    @Test
+    void aFileThatFailsIsNotCalledRestored() throws FsException, IOException {
+        Files.delete(TestStores.path(one, states.create("/missing", "gone").archive(one)));
+        states.publish();
+
+        assertThat(restore("/missing").out()).contains("could not restore '").doesNotContain("0 files");
     }
 
     private static void flip(ArchiveStore store, Place place, long at) throws IOException {

@@ -51,6 +51,8 @@ class UserHistoryIT {
         shell("", "echo x > closed/d/f; chown 4001 closed/d/f");
         shell(ALICE, """
             cd shared; mkdir -p tree/sub tree/many deep/a/b resumed covered ../outside/moved
+            mkdir -p emptied/sub fixed again; echo a > emptied/a; echo b > emptied/sub/b; echo m > emptied/moved
+            echo f > fixed/f; chmod 555 fixed; echo old > again/old; mkdir lots; (cd lots; seq 3000 | xargs touch)
             echo hers > file; echo one > deep/a/b/one; echo two > deep/a/b/two; chmod 700 deep/a
             echo 1 > resumed/1; echo 2 > resumed/2; echo x > covered/f; echo x > ../outside/moved/f
             cd tree; head -c 9000000 /dev/urandom > large; truncate -s 64M ../sparse
@@ -64,6 +66,8 @@ class UserHistoryIT {
                 "",
                 "cd shared; rm -r ../closed/d/f tree deep file sparse covered/f ../outside/moved/f; mv"
                         + " ../outside/moved ../jail");
+        shell("", "cd shared; mv emptied/moved .; rm -r emptied/* fixed again lots/*");
+        shell(ALICE, "mkdir shared/again");
         // as a run that was killed leaves it; the next state is of a later second
         long first = Instant.now().getEpochSecond();
         shell(ALICE, "cd shared/resumed; rm 2; setfattr -n user.scoutfs.undelete -v %d .".formatted(first));
@@ -199,6 +203,38 @@ class UserHistoryIT {
                         ALICE,
                         "scoutfs undelete shared/resumed > /dev/null; cd shared/resumed; cat 1 2; getfattr -d ."))
                 .isEqualTo("1\n2\n");
+    }
+
+    @Test
+    void aUserListsTheirDeletedFilesAndIsToldHowToGetThem() throws Exception {
+        assertThat(shell(ALICE, "cd shared; scoutfs deleted emptied | cut -c 20- | tr -s ' '")
+                        .lines())
+                .containsExactlyInAnyOrder(
+                        " SIZE CONTENTS PATH",
+                        " 2 B archived emptied/a",
+                        " - - emptied/sub/",
+                        " 2 B archived emptied/sub/b");
+        assertThat(shell(BOB, "scoutfs deleted shared")).contains("no deleted file of yours");
+        assertThat(shell(ALICE, "cd shared/again; scoutfs deleted --json").lines())
+                .singleElement()
+                .asString()
+                .contains("\"path\":\"./old\"", "\"archived\":true");
+        assertThat(shell(ALICE, "ln -s lots shared/link; scoutfs deleted --json shared/link")
+                        .lines())
+                .hasSize(3000)
+                .doesNotHaveDuplicates();
+
+        String told = shell(ALICE, "scoutfs undelete shared/emptied");
+        assertThat(told).contains("3 names were removed from 'shared/emptied' earlier");
+        String option = told.substring(told.indexOf("--at")).strip();
+        assertThat(shell(ALICE, "scoutfs undelete shared/emptied " + option + "; scoutfs deleted shared/emptied"))
+                .contains("no deleted file of yours");
+    }
+
+    @Test
+    void aReadOnlyDirectoryComesBackWithoutAMark() throws Exception {
+        assertThat(shell(ALICE, "cd shared; scoutfs undelete fixed > /dev/null; stat -c %a fixed; getfattr -d fixed"))
+                .isEqualTo("555\n");
     }
 
     @Test

@@ -96,7 +96,7 @@ final class AskerRights {
     }
 
     /** As the asker can make it again. An owner or group that they cannot give is {@link EarlierFile#ANY_ID}. */
-    CatalogInode restorable(CatalogInode inode) {
+    CatalogInode restorable(long ino, CatalogInode inode) {
         InodeItem item = bare(inode).item();
         boolean directory = Modes.isDirectory(item.mode());
         if (!asker.privileged()) {
@@ -107,7 +107,7 @@ final class AskerRights {
             }
         }
         boolean readable = !directory || owns(inode) || mayList(inode);
-        List<CatalogInode.Xattr> xattrs = inode.xattrs().stream()
+        List<CatalogInode.Xattr> xattrs = ExpiredSum.removedFrom(ino, inode).xattrs().stream()
                 .filter(xattr -> {
                     String name = NameText.decode(xattr.name());
                     return name.equals(ACCESS_ACL) || name.equals(DEFAULT_ACL) || readable && name.startsWith("user.");

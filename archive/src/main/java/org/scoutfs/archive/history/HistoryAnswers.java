@@ -12,6 +12,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.history.EarlierFile.Step;
+import org.scoutfs.archive.history.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.history.HistoryQuestions.Page;
 import org.scoutfs.archive.history.HistoryQuestions.Piece;
 import org.scoutfs.archive.record.History;
@@ -33,6 +34,7 @@ import org.scoutfs.ioctl.Asker;
 public final class HistoryAnswers {
     private final List<ArchiveStore> stores;
     private final Follows follows;
+    private final PresentFiles present;
     private final HostClock clock;
     private final OpenStates open;
 
@@ -68,16 +70,17 @@ public final class HistoryAnswers {
         T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
     }
 
-    HistoryAnswers(List<ArchiveStore> stores, Follows follows, HostClock clock) {
+    HistoryAnswers(List<ArchiveStore> stores, Follows follows, PresentFiles present, HostClock clock) {
         this.stores = stores;
         this.follows = follows;
+        this.present = present;
         this.clock = clock;
         this.open = new OpenStates(clock);
     }
 
     public static List<Answerer> of(Volume volume, List<ArchiveStore> stores, HostClock clock) {
         Follows follows = store -> Ownership.isOwner(volume, store) && History.whyBroken(volume, store) == null;
-        return new HistoryAnswers(stores, follows, clock).answerers();
+        return new HistoryAnswers(stores, follows, PresentFiles.of(volume), clock).answerers();
     }
 
     List<Answerer> answerers() {
@@ -85,7 +88,9 @@ public final class HistoryAnswers {
                 new Kind(Messages.LOG, this::log),
                 new Kind(Messages.FIND, this::find),
                 new Kind(Messages.LIST, this::list),
-                new Kind(Messages.READ, this::read));
+                new Kind(Messages.READ, this::read),
+                new Kind(Messages.DELETED, this::deleted),
+                new Kind(Messages.BEGIN, (_, _) -> this::begin));
     }
 
     /** @return null if no catalog has a result */
@@ -127,6 +132,33 @@ public final class HistoryAnswers {
             return found.isEmpty() ? null : found;
         });
         answer.moments(moments == null ? List.of() : moments);
+    }
+
+    /** The answer is the same for all askers and paths, so it tells nothing of any file. */
+    private void begin(Messages.Out answer) throws FsException, IOException {
+        Long seconds = first((catalog, states) -> catalog.states().stream()
+                        .anyMatch(state -> state.number() < states.getFirst().number())
+                ? states.getFirst().unixSeconds()
+                : null);
+        answer.writeLong(seconds == null ? 0 : seconds);
+    }
+
+    private Messages.Writing deleted(Asker asker, Messages.In question) throws FsException, IOException {
+        List<byte[]> names = question.names();
+        long searchedIno = question.readLong();
+        List<Long> from = question.positions();
+        return answer -> {
+            DeletedPage page = Objects.requireNonNull(first((catalog, states) -> new DeletedSearch(
+                            new StateRow(catalog, states),
+                            asker,
+                            names,
+                            searchedIno,
+                            present,
+                            DeletedSearch.Limits.USUAL)
+                    .page(from)));
+            answer.deleted(page.files());
+            answer.positions(page.next());
+        };
     }
 
     private Messages.Writing find(Asker asker, Messages.In question) throws FsException, IOException {
@@ -176,7 +208,7 @@ public final class HistoryAnswers {
             // the name of the asker's own directory is in one that they may not see
             Entry shown = entry.ino() == asker.ino() ? new Entry(0, entry.ino(), entry.type(), new byte[0]) : entry;
             CatalogInode inode = Objects.requireNonNull(state.inode(entry.ino()));
-            files.add(EarlierFile.of(shown, rights.restorable(inode), true));
+            files.add(EarlierFile.of(shown, rights.restorable(entry.ino(), inode), true));
             bytes += files.getLast().inode().encode().length;
             if (bytes > Answerer.MAX_ANSWER_BYTES) {
                 throw new Refusal(Errno.E2BIG, "its directories have too many extended attributes");

@@ -25,6 +25,9 @@ public final class HistoryQuestions {
     /** @param next position to go on from; -1 at the end */
     public record Page(List<EarlierFile> files, long next) {}
 
+    /** @param next where the next page begins; empty at the end. A page before the end may have no files */
+    public record DeletedPage(List<DeletedFile> files, List<Long> next) {}
+
     /** Contents that follow a hole, or the offset that was asked for. Empty only at the end of the file. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Piece(long offset, byte[] bytes) {}
@@ -72,6 +75,32 @@ public final class HistoryQuestions {
             out.writeLong(latestSeconds);
         });
         return new Found(answer.state(), answer.files());
+    }
+
+    /**
+     * Returns the next of the asker's files at and below a path that the volume no longer has.
+     *
+     * @param searchedIno a directory on the way to the path that is left out; 0 for none
+     * @param from empty at first
+     * @throws FsException EOPNOTSUPP if the agent is of an earlier release
+     */
+    public DeletedPage deleted(List<byte[]> names, long searchedIno, List<Long> from) throws FsException, IOException {
+        Messages.In answer = ask(Messages.DELETED, out -> {
+            out.names(names);
+            out.writeLong(searchedIno);
+            out.positions(from);
+        });
+        return new DeletedPage(answer.deleted(), answer.positions());
+    }
+
+    /**
+     * Returns the Unix time of the first state after the last restore or repair, if the archive still has earlier
+     * states; else 0. The agent shows nothing of those.
+     *
+     * @throws FsException EOPNOTSUPP if the agent is of an earlier release
+     */
+    public long historyBegin() throws FsException, IOException {
+        return ask(Messages.BEGIN, _ -> {}).readLong();
     }
 
     /** @param position 0 at first */

@@ -21,10 +21,12 @@ import org.scoutfs.error.FsException;
  * The questions and answers of this package as bytes, big-endian. Lists and bytes begin with their length.
  *
  * <pre>
- * LOG   names, state number after which to go on or -1   moments
- * FIND  names, latest time                               state, a file for each name, or for the directory itself
- * LIST  state, steps, first position                     files, next position or -1
- * READ  state, steps, offset                             0 or the key of a cold object, offset, bytes
+ * LOG      names, state number after which to go on or -1   moments
+ * FIND     names, latest time                               state, a file for each name, or for the directory itself
+ * LIST     state, steps, first position                     files, next position or -1
+ * READ     state, steps, offset                             0 or the key of a cold object, offset, bytes
+ * DELETED  names, inode to leave out, positions             deleted files, positions of the next page or none
+ * BEGIN    nothing                                          time of the history's first state, 0 if none was before
  * </pre>
  */
 final class Messages {
@@ -32,6 +34,8 @@ final class Messages {
     static final String FIND = "history.find";
     static final String LIST = "history.list";
     static final String READ = "history.read";
+    static final String DELETED = "history.deleted";
+    static final String BEGIN = "history.begin";
 
     /** An answer to LOG with so many is not the last. */
     static final int MAX_MOMENTS = 1000;
@@ -101,6 +105,24 @@ final class Messages {
             }
         }
 
+        void positions(List<Long> positions) throws IOException {
+            writeInt(positions.size());
+            for (long position : positions) {
+                writeLong(position);
+            }
+        }
+
+        void deleted(List<DeletedFile> files) throws IOException {
+            writeInt(files.size());
+            for (DeletedFile file : files) {
+                names(file.names());
+                state(file.state());
+                writeLong(file.ino());
+                bytes(file.inode().encode());
+                writeUTF(file.stored().name());
+            }
+        }
+
         void moments(List<PathHistory.Moment> moments) throws IOException {
             writeInt(moments.size());
             for (PathHistory.Moment moment : moments) {
@@ -159,6 +181,15 @@ final class Messages {
         List<EarlierFile> files() throws FsException, IOException {
             return list(() -> new EarlierFile(
                     step(), readLong(), CatalogInode.decode(bytes()), Condition.valueOf(readUTF()), bytes()));
+        }
+
+        List<Long> positions() throws FsException, IOException {
+            return list(this::readLong);
+        }
+
+        List<DeletedFile> deleted() throws FsException, IOException {
+            return list(() -> new DeletedFile(
+                    names(), state(), readLong(), CatalogInode.decode(bytes()), PathHistory.Stored.valueOf(readUTF())));
         }
 
         List<PathHistory.Moment> moments() throws FsException, IOException {

@@ -128,7 +128,7 @@ final class OpenState implements AutoCloseable {
                         .put(copy.record().place(), files.size());
                 bytes += inode.item().size();
             }
-            files.add(EarlierFile.of(entry, rights.restorable(inode), exact != null));
+            files.add(EarlierFile.of(entry, rights.restorable(entry.ino(), inode), exact != null));
             bytes += files.getLast().inode().encode().length + entry.name().length;
         }
         small.forEach((store, places) -> addContents(store, places, files));

@@ -1,7 +1,8 @@
 /**
- * The past of a user's own files, for {@code archive log} and {@code archive undelete} without a store. Commands use
- * {@link org.scoutfs.archive.history.HistoryQuestions}, the agent {@link org.scoutfs.archive.history.HistoryAnswers}.
- * The agent only reads: the command writes, with the user's rights and quota.
+ * The past of a user's own files, for {@code archive log}, {@code deleted} and {@code undelete} without a store.
+ * Commands use {@link org.scoutfs.archive.history.HistoryQuestions}, the agent
+ * {@link org.scoutfs.archive.history.HistoryAnswers}. The agent only reads: the command writes, with the user's rights
+ * and quota.
  *
  * <p>A question names a path from the directory D on which it is asked. A state shows a file only if:
  *
@@ -16,6 +17,9 @@
  *
  * <p>Contents are those of exactly that state: an earlier version may be of a time when the file was another user's.
  * What is not shown is as if it had never existed. Each question is checked by itself, and its answer is one page.
+ *
+ * <p>Of the histories before a restore or repair, an asker learns only that the archive has some, and when they ended.
+ * That is the same for all askers and paths. The commands then send them to the administrator.
  */
 @NullMarked
 package org.scoutfs.archive.history;

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +27,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.history.EarlierFile.Condition;
 import org.scoutfs.archive.history.EarlierFile.Step;
+import org.scoutfs.archive.history.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.history.HistoryQuestions.Found;
 import org.scoutfs.archive.history.HistoryQuestions.Page;
 import org.scoutfs.archive.history.HistoryQuestions.Piece;
@@ -56,12 +59,13 @@ class HistoryAnswersTest {
     private List<Answerer> answerers;
     private boolean follows = true;
     private Node home;
+    private final Set<Long> present = new HashSet<>();
 
     @BeforeEach
     void makeStore() throws IOException {
         states = new WrittenStates(dir.resolve("store"));
         store = states.stores.getFirst();
-        answerers = new HistoryAnswers(states.stores, _ -> follows, host.clock()).answerers();
+        answerers = new HistoryAnswers(states.stores, _ -> follows, (_, _) -> present, host.clock()).answerers();
         home = states.mkdir("/home");
     }
 
@@ -151,6 +155,33 @@ class HistoryAnswersTest {
         return names;
     }
 
+    /** Returns the path and the last minute of each file. Pages of one entry have to give the same. */
+    private List<String> deleted(Asker asker, String path) throws FsException, IOException {
+        DeletedPage whole = as(asker).deleted(names(path), 0, List.of());
+        assertThat(whole.next()).isEmpty();
+        Catalog catalog = WrittenStates.catalog(store);
+        List<DeletedFile> paged = new ArrayList<>();
+        List<Long> from = List.of();
+        do {
+            StateRow row = new StateRow(catalog, catalog.lastHistory());
+            DeletedPage page = new DeletedSearch(
+                            row, asker, names(path), 0, (_, _) -> present, new DeletedSearch.Limits(1, 1, 1))
+                    .page(from);
+            assertThat(page.files()).hasSizeLessThanOrEqualTo(1);
+            paged.addAll(page.files());
+            from = page.next();
+        } while (!from.isEmpty());
+        assertThat(lines(paged)).isEqualTo(lines(whole.files()));
+        return lines(paged);
+    }
+
+    private static List<String> lines(List<DeletedFile> files) {
+        return files.stream()
+                .map(file -> file.names().stream().map(NameText::decode).collect(Collectors.joining("/")) + " "
+                        + (file.state().unixSeconds() - WrittenStates.TIME) / 60)
+                .toList();
+    }
+
     private static void isMissing(ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOf(Refusal.class)
@@ -164,6 +195,8 @@ class HistoryAnswersTest {
         isMissing(() -> find(asker, path));
         isMissing(() -> as(asker).read(real.state(), steps(real), 0));
         isMissing(() -> as(asker).list(real.state(), steps(real), 0));
+        assertThat(deleted(asker, path)).isEmpty();
+        assertThat(deleted(asker, "")).noneMatch(line -> line.startsWith(path + " "));
     }
 
     @Test
@@ -218,6 +251,8 @@ class HistoryAnswersTest {
         states.publish();
         assertThat(log(user(ALICE), "d/f")).containsExactly("1 THERE");
         isMissing(() -> list(user(ALICE), "d"));
+        assertThat(deleted(user(ALICE), "d")).isEmpty();
+        assertThat(deleted(user(ALICE), "d/f")).containsExactly(" 1");
     }
 
     @Test
@@ -249,6 +284,8 @@ class HistoryAnswersTest {
         isMissing(() -> find(walked, "f"));
         isMissing(() -> as(walked).list(closed, List.of(), 0));
         isMissing(() -> as(walked).read(closed, steps, 0));
+        assertThat(deleted(contained, "")).containsExactly("f 0");
+        assertThat(deleted(walked, "")).isEmpty();
     }
 
     /** The permissions of one named user; all bytes are ASCII. */
@@ -293,6 +330,8 @@ class HistoryAnswersTest {
         assertThat(as(before).read(outside, steps, 0).bytes()).isNotEmpty();
         isMissing(() -> as(inside).read(outside, steps, 0));
         isMissing(() -> as(inside).list(outside, List.of(), 0));
+        assertThat(deleted(inside, "")).isEmpty();
+        assertThat(deleted(user(ALICE), "")).isEmpty();
     }
 
     @Test
@@ -363,6 +402,7 @@ class HistoryAnswersTest {
         file("f", ALICE, "x");
         states.publish();
         Found found = find(user(ALICE), "f");
+        assertThat(as(user(ALICE)).historyBegin()).isZero();
         follows = false;
         assertThatThrownBy(() -> find(user(ALICE), "f")).hasMessageContaining("no catalog");
         follows = true;
@@ -372,6 +412,8 @@ class HistoryAnswersTest {
         states.publish();
 
         isMissing(() -> find(user(ALICE), "f"));
+        assertThat(deleted(user(ALICE), "")).isEmpty();
+        assertThat(as(user(BOB)).historyBegin()).isEqualTo(WrittenStates.TIME + 60);
         assertThatThrownBy(() -> as(user(ALICE)).read(found.state(), steps(found), 0))
                 .isInstanceOf(Refusal.class);
     }
@@ -414,6 +456,79 @@ class HistoryAnswersTest {
                     .isEqualTo(minute < 7 ? Math.min(minute, 4) : Math.min(minute, 11));
         }
         isMissing(() -> as(user(ALICE)).find(names("f"), WrittenStates.TIME + 60));
+    }
+
+    @Test
+    void onlyAGivenSumOfThePresentContentsComesBack() throws Exception {
+        String sum = "a".repeat(64);
+        for (String word : List.of("sha256", "earlier")) {
+            Node file = file(word, ALICE, "x");
+            file.xattrs.put("user.checksum.sha256", sum);
+            file.xattrs.merge(store.recordName(), " " + word + "=" + sum, String::concat);
+        }
+        CatalogState state = states.publish();
+
+        assertThat(find(user(ALICE), "sha256").way().getLast().inode().xattrs()).hasSize(1);
+        assertThat(find(user(ALICE), "earlier").way().getLast().inode().xattrs())
+                .isEmpty();
+        assertThat(as(user(ALICE)).list(state, List.of(), 0).files())
+                .map(file -> file.inode().xattrs().size())
+                .containsExactly(1, 0);
+    }
+
+    @Test
+    void deletedFilesAreListedWithTheLastStateThatHasThem() throws Exception {
+        present.add(file("stays", ALICE, "x").ino);
+        for (int minute = 0; minute < 9; minute++) {
+            switch (minute) {
+                case 1 -> {
+                    directory("d", ALICE, 0755);
+                    file("d/early", ALICE, "x");
+                    file("his", BOB, "x");
+                    present.add(file("moved", ALICE, "x").ino);
+                }
+                case 2, 3 -> file("saved", ALICE, "version " + minute);
+                case 4 -> {
+                    states.remove("/home/d/early");
+                    file("d/late", ALICE, "x");
+                    states.link("/elsewhere", states.remove("/home/moved"));
+                }
+                case 6 -> List.of("saved", "his", "d/late", "d").forEach(name -> states.remove("/home/" + name));
+                case 7 -> {
+                    present.add(directory("d", ALICE, 0755).ino);
+                    states.create("/home/d/just", "not archived").item.setUid(ALICE);
+                }
+                default -> {}
+            }
+            states.publish();
+        }
+
+        assertThat(deleted(user(ALICE), "")).containsExactly("d 5", "d/early 3", "d/late 5", "saved 5", "d/just 8");
+        assertThat(deleted(user(ALICE), "d")).containsExactly(" 5", "early 3", "late 5", "just 8");
+        assertThat(deleted(user(BOB), "")).containsExactly("his 5");
+        long presentDirectory = find(user(ALICE), "d").way().getLast().ino();
+        assertThat(lines(as(user(ALICE))
+                        .deleted(names("d"), presentDirectory, List.of())
+                        .files()))
+                .containsExactly(" 5", "early 3", "late 5");
+        assertThat(as(user(ALICE)).deleted(names("d"), 0, List.of()).files())
+                .map(DeletedFile::stored)
+                .endsWith(PathHistory.Stored.ARCHIVED, PathHistory.Stored.NOT);
+    }
+
+    @Test
+    void deletedFilesOfATimeWhenTheirDirectoryWasClosedAreNotListed() throws Exception {
+        Node directory = directory("d", BOB, 0711);
+        directory("d/sub", BOB, 0755);
+        file("d/sub/early", ALICE, "x");
+        file("d/sub/late", ALICE, "x");
+        states.publish();
+        states.remove("/home/d/sub/early");
+        change(directory, item -> item.setMode(Modes.S_IFDIR | 0755));
+        states.publish();
+
+        assertThat(deleted(user(ALICE), "")).containsExactly("d/sub/late 1");
+        assertThat(deleted(user(ALICE), "d/sub")).containsExactly("early 0", "late 1");
     }
 
     @Test
@@ -462,6 +577,9 @@ class HistoryAnswersTest {
         byte[] huge = new byte[40];
         Arrays.fill(huge, (byte) 0x7f);
         for (Answerer answerer : answerers) {
+            if (answerer.kind().equals(Messages.BEGIN)) {
+                continue;
+            }
             for (byte[] question : List.of(new byte[0], new byte[3], huge)) {
                 assertThatThrownBy(() -> answerer.answer(user(ALICE), question))
                         .isInstanceOf(Refusal.class)

@@ -211,9 +211,9 @@ class UserHistoryIT {
                         .lines())
                 .containsExactlyInAnyOrder(
                         " SIZE CONTENTS PATH",
-                        " 2 B archived emptied/a",
+                        " 2.00 B archived emptied/a",
                         " - - emptied/sub/",
-                        " 2 B archived emptied/sub/b");
+                        " 2.00 B archived emptied/sub/b");
         assertThat(shell(BOB, "scoutfs deleted shared")).contains("no deleted file of yours");
         assertThat(shell(ALICE, "cd shared/again; scoutfs deleted --json").lines())
                 .singleElement()

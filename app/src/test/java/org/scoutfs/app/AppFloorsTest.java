@@ -32,18 +32,25 @@ class AppFloorsTest {
             "cli.value cli.system",
             "cli.command",
             "cli.log cli.output cli.progress archive.storage",
-            "cli.ioctl archive.storage.s3 archive.tape.cartridges",
+            "cli.ioctl archive.storage.s3",
             "cli.mounts archive.store app.man app.offline app.print",
-            "app.control app.mounted archive.catalog archive.tape.drives",
+            "app.control app.mounted archive.catalog",
             "app.mount archive.volume",
             "archive.record archive.ask archive.report",
-            "archive.rules archive.tape.rebuild",
-            "archive.stage archive.release archive.review archive.prune",
-            "archive.tape.jobs",
-            "archive.copy archive.restore",
-            "archive.history archive.verify archive.status archive.tape.repack",
+            "archive.rules archive.stores",
+            "archive.files archive.review archive.prune",
+            "archive.stage archive.release archive.status archive.restore",
+            "archive.copy archive.history",
+            "archive.verify archive.retire",
             "archive.agent",
-            "archive",
+            "archive.tape.cartridges",
+            "archive.tape.layout",
+            "archive.tape.drives archive.tape.status",
+            "archive.tape.rebuild archive.tape.recall archive.tape.kind",
+            "archive.tape.jobs archive.tape.write",
+            "archive.tape.repack",
+            "archive.tape.agent",
+            "archive archive.tape",
             "app.bulk app.facts app.requests app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.tape",
@@ -58,6 +65,19 @@ class AppFloorsTest {
     @Test
     void packagesImportOnlyFromFloorsBelow() {
         classes().should(standOnTheirFloor()).check(CLASSES);
+    }
+
+    @Test
+    void theRestOfTheArchiveKnowsNothingOfTape() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.scoutfs.archive..")
+                .and()
+                .resideOutsideOfPackage("org.scoutfs.archive.tape..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.scoutfs.archive.tape..", "org.scoutfs.tape..")
+                .check(CLASSES);
     }
 
     /** The process that must never fail knows neither the archive agent nor any command but its own. */

@@ -20,8 +20,8 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.verify.Verifier;
@@ -128,8 +128,8 @@ public final class AgentFixture {
         return new Releaser(volume, List.of(agentsStore()), ino -> false, clock, log, () -> stop, false);
     }
 
-    public Stager stager() throws IOException {
-        return new Stager(staging(), new SameThread());
+    public ProgramRecalls stager() throws IOException {
+        return new ProgramRecalls(staging(), new SameThread());
     }
 
     /** A file that is archived and released. */

@@ -8,10 +8,13 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Mixin;
                     + " states.",
             "",
             "Example:",
-            "  scoutfs archive adopt -p /mnt/volume --store /mnt/cold"
+            "  scoutfs archive adopt -p /mnt/volume"
         })
 final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
@@ -41,7 +44,14 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
     public Integer call() throws FsException, IOException {
         try (Host host = Host.system();
                 Volume volume = new MountedVolume(target.mountPath())) {
-            List<ArchiveStore> stores = target.stores(host);
+            target.stores().forMount(target.mountPath());
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            StoreSet opened = target.stores().open(host, settings, false);
+            List<ArchiveStore> stores =
+                    (target.stores().isEmpty() ? opened.requireAny(target.log()::problem) : opened.requireAll()).all();
+            if (stores.isEmpty()) {
+                throw ArchiveTarget.noStore(target.mountPath());
+            }
             for (ArchiveStore store : stores) {
                 if (!Ownership.isOwner(volume, store)) {
                     requireAdoptable(volume, store);
@@ -58,8 +68,8 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
                 target.log().plain(store.location() + " belongs to the volume at " + target.mountPath());
             }
             target.log().plain("start its agents anew");
+            return opened.missing().isEmpty() ? 0 : Failures.FAILED;
         }
-        return 0;
     }
 
     /** The volume may have been restored from an older state while this store was away. */
@@ -75,7 +85,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
                     Errno.EPERM,
                     "the volume at " + target.mountPath() + " has not owned " + store.location()
                             + ", and was not restored in the place of its owner",
-                    new Advice("name the store of this volume, or make one with 'scoutfs archive init'"));
+                    new Advice("name the store of this volume, or make one with 'scoutfs archive store add'"));
         }
         if (store.isLocked()) {
             throw new FsException(

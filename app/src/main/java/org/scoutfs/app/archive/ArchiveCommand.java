@@ -20,11 +20,14 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  scoutfs archive init -p /mnt/volume --store /mnt/cold        once",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --release-after 30d --high-water 85 --low-water 75",
-            "  scoutfs archive status -p /mnt/volume --store /mnt/cold"
+            "  scoutfs archive store add -p /mnt/volume cold /mnt/cold",
+            "  scoutfs archive settings -p /mnt/volume --release-after 30d --high-water 85",
+            "  scoutfs archive run -p /mnt/volume",
+            "  scoutfs archive status -p /mnt/volume"
         },
         subcommands = {
+            StoreCommand.class,
+            SettingsCommand.class,
             InitCommand.class,
             RunCommand.class,
             StatusCommand.class,
@@ -54,7 +57,7 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "name what to do: init, run, status, verify, release, stage, state, sums, pin, unpin, rules, explain,"
-                        + " log, ls, deleted, undelete, restore, adopt, prune");
+                "name what to do: store, settings, init, run, status, verify, release, stage, state, sums, pin, unpin,"
+                        + " rules, explain, log, ls, deleted, undelete, restore, adopt, prune");
     }
 }

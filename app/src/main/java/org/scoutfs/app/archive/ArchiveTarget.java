@@ -9,19 +9,25 @@ import java.util.List;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountCalls;
+import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Which mount and which store a command of {@code scoutfs archive} works on. */
+/** Which mount and which stores a command of {@code scoutfs archive} works on. */
 public final class ArchiveTarget {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
@@ -41,9 +47,75 @@ public final class ArchiveTarget {
         return stores;
     }
 
-    /** All stores that were named. */
-    List<ArchiveStore> stores(Host host) throws FsException {
-        return stores.open(host);
+    /** A volume with its stores, of which some may be missing. */
+    record Opened(Volume volume, StoreSet stores, AgentLog log) implements AutoCloseable {
+        ArchiveContext context() {
+            return new ArchiveContext(volume, stores, log);
+        }
+
+        @Override
+        public void close() {
+            stores.close();
+            volume.close();
+        }
+    }
+
+    /**
+     * Opens the volume with the named stores, or else with all that it knows. A named store has to open. Another one
+     * that does not is reported, and is among the missing ones of the set.
+     *
+     * @param withOthers whether the stores of the volume are opened beside the named ones
+     */
+    Opened open(Host host, boolean withOthers) throws FsException, IOException {
+        Volume volume = new MountedVolume(mountPath());
+        StoreSet set = null;
+        try {
+            stores.forMount(mountPath());
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            set = stores.open(host, settings, withOthers);
+            List<String> named = stores.places(settings);
+            for (StoreSet.Missing store : set.missing()) {
+                if (named.contains(store.place())) {
+                    throw store.failure();
+                }
+            }
+            if (set.requireAny(log()::problem).all().isEmpty()) {
+                throw noStore(mountPath());
+            }
+            for (ArchiveStore store : set.all()) {
+                if (settings.store(store.id()) == null) {
+                    Ownership.requireReader(volume, mountPath(), store);
+                }
+            }
+            return new Opened(volume, set, log());
+        } catch (FsException | IOException | RuntimeException e) {
+            try (volume;
+                    StoreSet _ = set) {
+                throw e;
+            }
+        }
+    }
+
+    /** Only root sees the stores of a volume. */
+    static FsException noStore(String mountPath) {
+        return MountCalls.geteuid() == 0
+                ? StoreSet.noStore(mountPath)
+                : new FsException(
+                        Errno.EPERM,
+                        "only root can use the stores of the volume at " + mountPath,
+                        new Advice("run the command as root"));
+    }
+
+    /** Returns the directory at which the volume of a path is mounted, as the name of its agent's service has it. */
+    static String mountPoint(String path) {
+        Path absolute = NameText.path(path).toAbsolutePath().normalize();
+        try {
+            MountTable.Entry mount = MountTable.read().around(absolute.toRealPath());
+            return NameText.of(
+                    mount == null || mount.directory().equals(absolute.toRealPath()) ? absolute : mount.directory());
+        } catch (IOException e) {
+            return NameText.of(absolute);
+        }
     }
 
     AgentLog log() {
@@ -60,20 +132,6 @@ public final class ArchiveTarget {
     static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();
-    }
-
-    /** The mounted volume; it must be that of the stores. */
-    Volume volume(List<ArchiveStore> of) throws FsException {
-        Volume volume = new MountedVolume(mountPath());
-        for (ArchiveStore store : of) {
-            try {
-                Ownership.requireReader(volume, mountPath(), store);
-            } catch (FsException e) {
-                volume.close();
-                throw e;
-            }
-        }
-        return volume;
     }
 
     /** A store on its own volume would archive its own objects for ever, and be lost with the volume. */

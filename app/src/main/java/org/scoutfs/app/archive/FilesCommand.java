@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -50,16 +48,15 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
     }
 
     /** @return whether it succeeded for all files */
-    abstract boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, IOException, InterruptedException;
+    abstract boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException;
 
     /**
-     * Is called instead of everything else if no store was named.
+     * Is called instead of everything else if no store was named. By default the volume names them.
      *
      * @return the exit code
      */
     int runWithoutStore(CommandSpec command, List<Path> named) throws FsException, IOException, InterruptedException {
-        // says that the option is missing
+
         return runWithStores();
     }
 
@@ -77,12 +74,15 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         if (isForAll() == !files.isEmpty()) {
             throw new ParameterException(spec.commandLine(), whatToName());
         }
-        try (Host host = Host.system()) {
-            List<ArchiveStore> stores = target.stores(host);
-            try (Volume volume = target.volume(stores)) {
-                return run(volume, stores, host, target.log()) && complete ? 0 : Failures.FAILED;
-            }
+        try (Host host = Host.system();
+                ArchiveTarget.Opened opened = target.open(host, needsAllStores())) {
+            return run(opened.context()) && complete ? 0 : Failures.FAILED;
         }
+    }
+
+    /** Whether the stores of the volume take part beside the named ones. */
+    boolean needsAllStores() {
+        return false;
     }
 
     /** Refuses options that do not go together, before a store is opened. */

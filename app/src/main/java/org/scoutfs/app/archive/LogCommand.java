@@ -11,6 +11,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.stores.Catalogs;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;
@@ -34,8 +35,9 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Show how a file or directory has changed, as the catalog in the store has it. The newest line comes last.",
             "The file may have been removed. The archive agent of this host shows each user their own files.",
-            "With --store no mount is needed: name one path, from the root of the volume. Symbolic links of earlier"
-                    + " states are not followed. With several stores, it shows the newest catalog that has the path."
+            "With --store, which needs no mount, or with -p, root names one path, from the root of the volume."
+                    + " Symbolic links of earlier states are not followed. With several stores, it shows the newest"
+                    + " catalog that has the path."
         },
         footer = {
             "",
@@ -50,7 +52,7 @@ import picocli.CommandLine.ParameterException;
         })
 public final class LogCommand extends ListingCommand {
     @Mixin
-    private StoreOptions stores = new StoreOptions();
+    private StoresOrVolume stores = new StoresOrVolume();
 
     @Mixin
     private PathList paths = new PathList();
@@ -68,7 +70,8 @@ public final class LogCommand extends ListingCommand {
         }
         String path = paths.arguments().getFirst();
         try (Host host = Host.system();
-                Catalogs catalogs = Catalogs.ofNames(stores, host, this::remark)) {
+                StoresOrVolume.OpenCatalogs opened = stores.catalogs(host, this::remark)) {
+            Catalogs catalogs = opened.catalogs();
             List<PathHistory.Moment> moments;
             try {
                 moments = catalogs.use(

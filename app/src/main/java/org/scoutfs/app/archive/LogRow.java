@@ -1,22 +1,19 @@
 package org.scoutfs.app.archive;
 
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.scoutfs.archive.catalog.PathHistory.Change;
 import org.scoutfs.archive.catalog.PathHistory.Moment;
+import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
 import org.scoutfs.libc.NameText;
 
 /** A line of {@code scoutfs archive log}. */
 public record LogRow(Moment moment) implements Row {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
     /** As users read it on this machine. */
     public static String time(long unixSeconds) {
-        return TIME.format(Instant.ofEpochSecond(unixSeconds).atZone(ZoneId.systemDefault()));
+        return LocalTimes.text(unixSeconds);
     }
 
     private ShownInode file() {
@@ -25,11 +22,12 @@ public record LogRow(Moment moment) implements Row {
 
     @Override
     public String text() {
-        String what = switch (moment.change()) {
-            case THERE -> (file().attributes() + "  " + file().contents()).stripTrailing();
-            case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
-            case REMOVED -> "removed";
-        };
+        String what =
+                switch (moment.change()) {
+                    case THERE -> (file().attributes() + "  " + file().contents()).stripTrailing();
+                    case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
+                    case REMOVED -> "removed";
+                };
         return time(moment.state().unixSeconds()) + "  " + what + "\n";
     }
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.stores.Catalogs;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.cli.output.FieldSink;
@@ -25,20 +26,22 @@ import picocli.CommandLine.Parameters;
 /** {@code scoutfs archive ls}. */
 @Command(
         name = "ls",
-        description = {"List a directory as it was, from the catalog in the store.", "No mount is needed."},
+        description = {"List a directory as it was, from the catalog in the store.", "With --store, no mount is needed."
+        },
         footer = {
             "",
             "A line for each name, unsorted: type and mode, owner, group, size, time of the last change of contents,"
                     + " whether the contents are in the store, and the name.",
             "",
-            "Example:",
+            "Examples:",
+            "  scoutfs archive ls -p /mnt/volume --at 3h /projects",
             "  scoutfs archive ls --store /mnt/cold --at yesterday /projects"
         })
 final class LsCommand extends ListingCommand {
     @Mixin
-    private StoreOptions stores = new StoreOptions();
+    private StoresOrVolume stores = new StoresOrVolume();
 
-    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Catalogs.AT)
+    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Moment.AT)
     private Moment.@Nullable At at;
 
     @Parameters(
@@ -52,9 +55,10 @@ final class LsCommand extends ListingCommand {
     @Override
     protected void list(Output out) throws FsException, IOException {
         try (Host host = Host.system();
-                Catalogs catalogs = Catalogs.ofNames(stores, host, this::remark)) {
+                StoresOrVolume.OpenCatalogs opened = stores.catalogs(host, this::remark)) {
+            Catalogs catalogs = opened.catalogs();
             // read once before anything is printed: damage may show only halfway
-            Checked checked = catalogs.use(at, (catalog, state) -> {
+            Checked checked = catalogs.use(Moment.seconds(at), (catalog, state) -> {
                 Checked candidate = new Checked(state, catalog.lookup(state));
                 list(candidate, _ -> {});
                 return candidate;

@@ -32,6 +32,10 @@ import picocli.CommandLine.ITypeConverter;
  * </ul>
  */
 public final class Moment implements ITypeConverter<Moment.At> {
+    /** The help of {@code --at}. */
+    static final String AT = "Use the last state up to this time, such as 2026-03-01 18:30, or 3h for three hours ago."
+            + " A day alone means that day's end. Default: the latest state.";
+
     /** A span, but no day such as {@code 1 Mar 2026} and no bare number. */
     private static final Pattern SPAN = Pattern.compile("(?i)(\\d+ ?[a-z][a-z\\d ,]*?(?<=[a-z]))(?: ago)?");
 
@@ -143,5 +147,10 @@ public final class Moment implements ITypeConverter<Moment.At> {
                 .appendPattern(pattern)
                 .toFormatter(Locale.US)
                 .withResolverStyle(ResolverStyle.STRICT);
+    }
+
+    /** Returns the Unix time of an option that may be missing. */
+    static @Nullable Long seconds(@Nullable At at) {
+        return at == null ? null : at.unixSeconds();
     }
 }

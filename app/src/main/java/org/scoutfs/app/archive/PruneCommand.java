@@ -3,15 +3,16 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.stores.Setting;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,11 +31,15 @@ import picocli.CommandLine.Option;
             "",
             "A backup or snapshot of the metadata device may need what is removed here.",
             "Ends with 1 if something stays because it is damaged or cannot be read.",
+            "scoutfs-prune@MOUNT.timer starts one each week.",
             "",
-            "Example:",
-            "  scoutfs archive prune -p /mnt/volume --store /mnt/cold --min-age 30d --dry-run"
+            "Examples:",
+            "  scoutfs archive prune -p /mnt/volume",
+            "  scoutfs archive prune -p /mnt/volume --store cold --min-age 30d --dry-run"
         })
 public final class PruneCommand extends CommandWithHelp implements Callable<Integer> {
+    private static final long MIN_AGE_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
@@ -42,16 +47,16 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             names = "--min-age",
             paramLabel = "TIME",
             converter = Seconds.class,
-            defaultValue = "1d",
-            description = "Keep objects that were written within this time; default ${DEFAULT-VALUE}.")
-    private long minAge;
+            description = "Keep objects that were written within this time; default 1d.")
+    private @Nullable Long minAge;
 
     @Option(
             names = "--keep-states",
             paramLabel = "TIME",
             converter = Seconds.class,
             description = "Keep earlier states of the volume for this time, with the contents that they need: archive"
-                    + " restore --at can go back as far. Default: as --min-age.")
+                    + " restore --at can go back as far. Default: --min-age if that is given,"
+                    + " else the volume's setting keep-past.")
     private @Nullable Long keepStates;
 
     @Option(
@@ -61,20 +66,30 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
 
     @Override
     public Integer call() throws FsException, IOException {
-        PruneOptions options = new PruneOptions(minAge, keepStates == null ? minAge : keepStates, dryRun);
-        long problems = 0;
-        try (Host host = Host.system()) {
-            List<ArchiveStore> stores = target.stores(host);
-            AgentLog log = target.log();
-            try (Volume volume = target.volume(stores)) {
-                Ownership.requireOwner(volume, stores);
-                for (ArchiveStore store : stores) {
-                    Prune.Result result = new Prune(volume, store, host, log, options).run();
-                    log.plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));
+        try (Host host = Host.system();
+                ArchiveTarget.Opened opened = target.open(host, false)) {
+            long keepPast = opened.stores().settings().value(Setting.KEEP_PAST);
+            PruneOptions options = new PruneOptions(
+                    minAge != null ? minAge : MIN_AGE_SECONDS,
+                    keepStates != null ? keepStates : minAge != null ? minAge : keepPast,
+                    dryRun);
+            List<ArchiveStore> stores = opened.stores().all();
+            long problems = opened.stores().missing().size();
+            Ownership.requireOwner(opened.volume(), stores);
+            for (ArchiveStore store : stores) {
+                try {
+                    Prune.Result result = new Prune(opened.volume(), store, host, opened.log(), options).run();
+                    opened.log().plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));
                     problems += result.problems();
+                } catch (IOException e) {
+                    if (stores.size() == 1) {
+                        throw e;
+                    }
+                    opened.log().problem("cannot prune " + store.location() + ": " + Reason.of(e));
+                    problems++;
                 }
             }
+            return problems == 0 ? 0 : 1;
         }
-        return problems == 0 ? 0 : 1;
     }
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.RebuildJob;
@@ -63,7 +64,9 @@ public final class RebuildOptions {
                 served &= FromTape.hasAgent(storages.getLast());
             }
             if (served) {
-                for (ArchiveStore store : stores.open(host)) {
+                for (ArchiveStore store : stores.open(host, ArchiveSettings.NONE, false)
+                        .requireAll()
+                        .all()) {
                     try (store) {
                         terminal.run(host, List.of(store), null, RebuildJob.KIND, List.of());
                     }

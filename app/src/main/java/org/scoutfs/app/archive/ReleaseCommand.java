@@ -4,15 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.scoutfs.app.requests.RequestOptions;
-import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.NamedReleases;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
-import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,8 +22,8 @@ import picocli.CommandLine.Option;
             "Free the space of archived files on the data device.",
             "Without --store, any user can ask the agent to release files that they own or may write, once these are"
                     + " archived; the FILE - reads paths from standard input.",
-            "A file is released only if each store has a sound copy of its present version: warm copies are read back,"
-                    + " cold ones compared by checksum. The exit code is 1 if a file was not released."
+            "A file is released only if each store of its rule has a sound copy of its present version: warm copies"
+                    + " are read back, cold ones compared by checksum. The exit code is 1 if a file was not released."
         },
         footer = {
             "",
@@ -65,15 +61,13 @@ public final class ReleaseCommand extends FilesCommand {
     }
 
     @Override
-    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, IOException, InterruptedException {
-        // a store that is only lent needs no copy, unless there is no other
-        List<ArchiveStore> own = stores.stream()
-                .filter(store -> Ownership.isOwner(volume, store))
-                .toList();
-        Releaser releaser = new Releaser(
-                volume, own.isEmpty() ? stores : own, ino -> false, host.clock(), log, () -> false, dryRun);
-        NamedReleases releases = new NamedReleases(releaser, log);
+    boolean needsAllStores() {
+        return true;
+    }
+
+    @Override
+    boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
+        NamedReleases releases = new NamedReleases(new Releaser(context, _ -> false, dryRun), context.log());
         forEachFile((file, ino) -> releases.add(NameText.of(file), ino, isNamed(file)));
         return releases.finish();
     }

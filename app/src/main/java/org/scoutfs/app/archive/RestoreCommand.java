@@ -21,14 +21,19 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.RebuiltStores;
 import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.restore.RestoreStores;
 import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.restore.VolumeFromStore.Result;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.stage.BulkStage;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.drives.OwnFetcher;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
@@ -66,19 +71,20 @@ import picocli.CommandLine.Spec;
                     + " that differ and were kept."
         },
         description = {
-            "Make a lost volume anew from the store, or restore one file or directory as it was.",
+            "Make a lost volume anew from its stores, or restore one file or directory as it was.",
             "All files are there when the command ends, with their names and attributes. Their contents come from the"
                     + " store when they are read, so run an agent on the new mount."
         },
         footer = {
             "",
-            "The store then belongs to the new volume, so the former one must not be mounted. 'scoutfs archive adopt'"
-                    + " gives it back. Each file that gets earlier contents, or none, is listed.",
+            "One store is enough to name: it knows the others. They then belong to the new volume, so the former one"
+                    + " must not be mounted. 'scoutfs archive adopt' gives them back. Each file that gets earlier"
+                    + " contents, or none, is listed.",
             "",
             "Examples:",
             "  scoutfs archive restore --store /mnt/cold /dev/vg/meta /dev/vg/data",
             "  scoutfs archive restore --store /mnt/cold --at '2026-03-01 18:30' /dev/vg/meta /dev/vg/data",
-            "  scoutfs archive restore --store /mnt/cold --at 2d --path /projects/report --into /mnt/volume/projects",
+            "  scoutfs archive restore --at 2d --path /projects/report --into /mnt/volume/projects",
             "  scoutfs archive restore --store /srv/new --from-tape /dev/vg/meta /dev/vg/data",
             "  scoutfs archive restore --store /mnt/cold --drill meta.img data.img -Q 0,127.0.0.1,42000"
         })
@@ -88,7 +94,14 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private CommandSpec spec;
 
     @Mixin
-    private StoreOptions stores = new StoreOptions();
+    private StoresOrVolume stores = new StoresOrVolume();
+
+    @Option(
+            names = "--only",
+            description =
+                    "Use only the stores that are named. By default a store brings the others of its volume along, and"
+                            + " the files of one that is missing wait for it.")
+    private boolean only;
 
     @Parameters(
             arity = "0..2",
@@ -106,7 +119,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Option(names = "--into", paramLabel = "DIR", description = "With --path, make the copy in this directory.")
     private @Nullable String into;
 
-    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Catalogs.AT)
+    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Moment.AT)
     private Moment.@Nullable At at;
 
     @Option(
@@ -118,7 +131,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Option(
             names = "--from-tape",
             arity = "0..1",
-            fallbackValue = InitCommand.ONLY_DEVICE,
+            fallbackValue = NewStoreOptions.ONLY_DEVICE,
             paramLabel = "DEVICE",
             description = "First make each STORE, an empty place, anew from the cartridges in this changer or drive, as"
                     + " 'scoutfs tape rebuild' does. Default: the only one of this host.")
@@ -219,17 +232,32 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         try (Host host = Host.system()) {
             if (fromTape != null) {
                 rebuild.rebuild(
-                        spec.commandLine(), stores, fromTape.equals(InitCommand.ONLY_DEVICE) ? null : fromTape, host);
+                        spec.commandLine(),
+                        stores.named(),
+                        fromTape.equals(NewStoreOptions.ONLY_DEVICE) ? null : fromTape,
+                        host);
             }
-            List<ArchiveStore> opened = stores.openAvailable(host, this::remark);
-            lostFsid =
-                    RebuiltStores.newestFirst(opened, host.clock()).getFirst().fsid();
-            Catalogs catalogs = Catalogs.ofStores(opened, stores.names().size() > 1, host, this::remark);
+            if (into != null) {
+                stores.assumeVolume(into);
+            } else if (stores.isEmpty()) {
+                List<String> _ = stores.named().names();
+            }
+            ArchiveSettings known = stores.settings();
+            StoreSet opened = RestoreStores.open(
+                            stores.named().openNamed(host, known),
+                            known,
+                            only,
+                            host.clock().wallTime().seconds())
+                    .requireAny(this::remark);
+            lostFsid = RebuiltStores.newestFirst(opened.all(), host.clock())
+                    .getFirst()
+                    .fsid();
+            Catalogs catalogs = Catalogs.of(opened, this::remark);
             if (path == null || into == null) {
                 return restoreVolume(host, opened, catalogs);
             }
-            try (OwnFetcher _ = opened.stream().anyMatch(ArchiveStore::isTape)
-                    ? new OwnFetcher(opened, TapeAccess.ofHost(), host, this::remark)
+            try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::is)
+                    ? new OwnFetcher(opened.all(), TapeAccess.ofHost(), host, this::remark)
                     : null) {
                 return restorePath(host, opened, catalogs, path, into);
             }
@@ -245,7 +273,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 && Collections.indexOfSubList(words, List.of("--from-tape", fromTape, NameText.of(devices.getFirst())))
                         >= 0) {
             devices = List.of(NameText.path(fromTape), devices.getFirst());
-            fromTape = InitCommand.ONLY_DEVICE;
+            fromTape = NewStoreOptions.ONLY_DEVICE;
         }
     }
 
@@ -256,9 +284,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     private record PathPlan(RestorePlan plan, List<Entry> path) {}
 
-    private int restorePath(Host host, List<ArchiveStore> opened, Catalogs catalogs, String from, String to)
-            throws FsException {
-        PathPlan planned = catalogs.use(at, (catalog, state) -> {
+    private int restorePath(Host host, StoreSet opened, Catalogs catalogs, String from, String to) throws FsException {
+        PathPlan planned = catalogs.use(Moment.seconds(at), (catalog, state) -> {
             List<Entry> found = LogCommand.find(catalog.lookup(state), from);
             return new PathPlan(RestorePlan.ofPath(opened, catalog, state, found), found);
         });
@@ -289,14 +316,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             boolean unstaged,
             List<String> ruleRemarks) {}
 
-    private int restoreVolume(Host host, List<ArchiveStore> opened, Catalogs catalogs)
-            throws FsException, InterruptedException {
+    private int restoreVolume(Host host, StoreSet opened, Catalogs catalogs) throws FsException, InterruptedException {
         AgentLog log = ArchiveTarget.log(spec);
-        StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened);
+        StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened.all());
         if (!drill) {
             catalogs.requireNewest();
         }
-        Made made = catalogs.use(at, (catalog, state) -> {
+        Made made = catalogs.use(Moment.seconds(at), (catalog, state) -> {
             SuperBlock former = catalog.lookup(state).superBlock();
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
@@ -315,14 +341,17 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         log.plain(summary(made.result));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
-            if (opened.size() < stores.names().size()) {
+            if (!opened.missing().isEmpty()) {
                 remark("when the missing stores are back, 'scoutfs archive adopt' gives them to the new volume");
             }
         }
         step = Step.DONE;
         made.ruleRemarks.forEach(this::remark);
+        remarkOnGivenUp(opened);
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
-        return made.unstaged || made.result.empty() + made.result.damaged() > 0 ? EarlierFilesCommand.KEPT : 0;
+        return made.unstaged || made.result.empty() + made.result.damaged() + made.result.absent() > 0
+                ? EarlierFilesCommand.KEPT
+                : 0;
     }
 
     /** @throws IOException only if the catalog cannot be read */
@@ -343,9 +372,26 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             if (!drill) {
                 Handover.markSuccessor(volume, lostFsid);
             }
-            boolean unstaged = stage && !stageAll(host, volume, plan.stores(), log);
-            List<String> ruleRemarks = RestoredRules.remarks(StoredRules.read(volume), plan.stores());
+            ArchiveSettings settings = plan.stores().settings();
+            ArchiveSettings.change(
+                    volume, host.clock(), present -> present.stores().isEmpty() ? settings : present);
+            boolean unstaged = stage && !stageAll(new ArchiveContext(volume, plan.stores(), log));
+            List<String> ruleRemarks = RestoredRules.remarks(
+                    StoredRules.read(volume), plan.stores().all(), settings);
             return new Made(mount.fsid(), plan.state(), former, result, unstaged, ruleRemarks);
+        }
+    }
+
+    private void remarkOnGivenUp(StoreSet opened) {
+        for (ArchiveStore store : opened.all()) {
+            try {
+                if (!store.givenUp().notes().isEmpty()) {
+                    remark("prune has given up copies of removed files when " + store.location()
+                            + " was full; if this state has such files, 'scoutfs archive verify --all' names them");
+                }
+            } catch (IOException e) {
+                remark("cannot read " + store.location() + ": " + Reason.of(e));
+            }
         }
     }
 
@@ -359,14 +405,16 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 switch (file.outcome()) {
                     case UNFILLED -> "empty";
                     case DAMAGED -> "unreadable";
+                    case ABSENT -> "offline";
                     default -> "restored";
                 };
         return what + " '" + file.path() + "': " + file.outcome().text();
     }
 
     /** @return whether all files are online. The volume is complete without that */
-    private boolean stageAll(Host host, Volume volume, List<ArchiveStore> from, AgentLog log) throws FsException {
-        try (BulkStage all = new BulkStage(volume, new Sources(volume, from, false), host, log)) {
+    private boolean stageAll(ArchiveContext context) throws FsException {
+        AgentLog log = context.log();
+        try (BulkStage all = new BulkStage(context, false)) {
             all.addAll();
             long lost = all.finish();
             log.plain("staged %,d files, %s; the stores lack %,d"
@@ -431,6 +479,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                         .formatted(result.inodes(), result.names(), result.empty())
                 + more(result.earlier(), "have earlier contents or interim copies")
                 + more(result.damaged(), "have only damaged copies")
+                + more(result.absent(), "wait for a missing store")
                 + more(result.leftOut(), "damaged records were left out");
     }
 

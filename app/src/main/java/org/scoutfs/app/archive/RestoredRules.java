@@ -5,6 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.libc.ShownText;
 
 /** Rules hold for stores by their ids, but their text has the places that the stores had when it was set. */
@@ -16,10 +18,11 @@ final class RestoredRules {
      *
      * @param rules as {@link StoredRules#read} returns them
      */
-    static List<String> remarks(@Nullable String rules, List<ArchiveStore> stores) {
+    static List<String> remarks(@Nullable String rules, List<ArchiveStore> stores, ArchiveSettings settings) {
         Map<String, Long> named = rules == null ? Map.of() : StoredRules.stores(rules);
         return named.entrySet().stream()
-                .filter(store -> !store.getValue().equals(RulesCommand.id(store.getKey(), stores)))
+                .filter(store -> !settings.ids(KnownStore.State::isEnded).contains(store.getValue()))
+                .filter(store -> !store.getValue().equals(RulesCommand.id(store.getKey(), stores, settings)))
                 .map(store -> "the rules name the store '" + ShownText.of(store.getKey()) + "', "
                         + whereNow(store.getValue(), stores))
                 .toList();

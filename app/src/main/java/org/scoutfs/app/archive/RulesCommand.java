@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.rules.BadRulesException;
 import org.scoutfs.archive.rules.RuleBook;
@@ -19,6 +18,9 @@ import org.scoutfs.archive.rules.RulesCheck;
 import org.scoutfs.archive.rules.RulesPreview;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.cli.command.Advice;
@@ -57,7 +59,7 @@ import picocli.CommandLine.ParameterException;
             "  files = [\"*.o\", \"core\"]    names of files",
             "  min_size, max_size         such as \"10M\"",
             "  owner, project             one, or a list",
-            "  stores = [\"/mnt/cold\"]     only these get a copy; name them with --store",
+            "  stores = [\"cold\"]          only these get a copy",
             "  settle = \"1h\"              as the agent's --settle, also for small files",
             "  release_after = \"7d\"       or \"never\": then only for space or on request",
             "  archive = false            no copy, and no release",
@@ -99,15 +101,18 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         if (dryRun && file == null) {
             throw new ParameterException(commandLine(), "--dry-run needs --set");
         }
-        try (Host host = Host.system()) {
-            List<ArchiveStore> stores = target.stores().isEmpty() ? List.of() : target.stores(host);
-            try (Volume volume = target.volume(stores)) {
-                requireRules(volume);
-                if (file != null) {
-                    return set(volume, file, stores, host);
-                }
+        try (Host host = Host.system();
+                Volume volume = new MountedVolume(target.mountPath())) {
+            requireRules(volume);
+            if (file == null) {
                 show(StoredRules.read(volume));
                 return 0;
+            }
+            if (target.stores().isEmpty()) {
+                return set(volume, file, List.of(), host);
+            }
+            try (ArchiveTarget.Opened opened = target.open(host, false)) {
+                return set(volume, file, opened.stores().all(), host);
             }
         }
     }
@@ -151,11 +156,12 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     /** Returns the exit code. */
     private int set(Volume volume, String name, List<ArchiveStore> stores, Host host) throws FsException, IOException {
         remarkOnOutdatedPatterns(StoredRules.read(volume));
+        ArchiveSettings settings = ArchiveSettings.read(volume);
         try {
             String text = read(name);
             String value = StoredRules.encode(
                     text,
-                    new StoredRules.Names(RulesCommand::uid, store -> id(store, stores)),
+                    new StoredRules.Names(RulesCommand::uid, store -> id(store, stores, settings)),
                     host.random().nextLong());
             Rules rules = StoredRules.decode(value);
             newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
@@ -167,7 +173,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 StoredRules.write(volume, value);
             }
             out().println(Counted.of(rules.all().size(), "rule") + (dryRun ? " would be set" : " set"));
-            return dryRun ? preview(volume, rules, stores) : 0;
+            return dryRun ? preview(volume, rules, stores, settings) : 0;
         } catch (BadRulesException e) {
             throw new FsException(
                     Errno.EINVAL,
@@ -201,10 +207,13 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         return new RulesCheck(root, mountPoints);
     }
 
-    private int preview(Volume volume, Rules rules, List<ArchiveStore> stores) throws FsException, IOException {
+    private int preview(Volume volume, Rules rules, List<ArchiveStore> stores, ArchiveSettings settings)
+            throws FsException, IOException {
         out().flush();
-        RuleBook book = Objects.requireNonNull(RuleBook.of(volume, target.log()));
-        Set<Long> ids = stores.stream().map(ArchiveStore::id).collect(Collectors.toSet());
+        RuleBook book =
+                Objects.requireNonNull(RuleBook.of(volume, settings.ids(KnownStore.State::isEnded), target.log()));
+        Set<Long> ids = settings.ids(KnownStore.State.ACTIVE::equals);
+        stores.forEach(store -> ids.add(store.id()));
         RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);
         return new RulesDryRun(preview, rules, out(), err()).run(progress);
     }
@@ -226,8 +235,10 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    /** By its place, or by the id that {@code archive status} shows. */
-    static @Nullable Long id(String name, List<ArchiveStore> stores) {
+    /**
+     * Finds a store by its name, its place or its id, among those that were named and the active ones of the volume.
+     */
+    static @Nullable Long id(String name, List<ArchiveStore> stores, ArchiveSettings settings) {
         for (ArchiveStore store : stores) {
             String place = store.location().replaceAll("\\?.*|/+$", "");
             if (name.replaceAll("\\?.*|/+$", "").equals(place)
@@ -235,7 +246,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 return store.id();
             }
         }
-        return null;
+        KnownStore known = settings.called(name);
+        return known == null || known.state() != KnownStore.State.ACTIVE ? null : known.id();
     }
 
     private static @Nullable Long uid(String user) {

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.release.ReleasePolicy;
-import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.tape.agent.TapeWork;
+import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -35,14 +35,18 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Spans of time: 90s, 1h30m, 30d, 2w. Without --release-after and --high-water only rules and users"
-                    + " release files: see 'scoutfs archive rules'.",
+            "The stores and settings are those of the volume, and the agent follows their changes: see 'scoutfs"
+                    + " archive store' and 'scoutfs archive settings'. An option overrides the setting of its name. The"
+                    + " volume learns the stores after --store, and stops using the learned ones that are left out.",
+            "",
+            "Spans of time: 90s, 1h30m, 30d, 2w. Without release-after and high-water only rules and users release"
+                    + " files: see 'scoutfs archive rules'.",
             "",
             "Examples:",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --release-after 30d",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --high-water 85 --low-water 75",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --once        archive all there is, then end",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --dry-run --release-after 30d"
+            "  scoutfs archive run -p /mnt/volume",
+            "  scoutfs archive run -p /mnt/volume --once        archive all there is, then end",
+            "  scoutfs archive run -p /mnt/volume --dry-run --release-after 30d",
+            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --high-water 85 --low-water 75"
         })
 public final class RunCommand extends CommandWithHelp implements Callable<Integer> {
     private static final int THREADS_MAX = 64;
@@ -54,44 +58,8 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
-    @Option(
-            names = "--release-after",
-            paramLabel = "TIME",
-            converter = Seconds.class,
-            description = "Release files that were not changed, archived or staged for this time.")
-    private @Nullable Long releaseAfter;
-
-    @Option(
-            names = "--high-water",
-            paramLabel = "PERCENT",
-            defaultValue = "101",
-            description = "Release files when the data device is this full, the least recently used ones first.")
-    private int highWater;
-
-    @Option(
-            names = "--low-water",
-            paramLabel = "PERCENT",
-            defaultValue = "-1",
-            description = "Stop releasing when the data device is only this full. Default: 10 less than --high-water.")
-    private int lowWater;
-
-    @Option(
-            names = "--keep",
-            paramLabel = "TIME",
-            converter = Seconds.class,
-            defaultValue = "10m",
-            description = "With --high-water, keep files that were archived or staged within this time. Default:"
-                    + " ${DEFAULT-VALUE}.")
-    private long keep;
-
-    @Option(
-            names = "--settle",
-            paramLabel = "TIME",
-            converter = Seconds.class,
-            defaultValue = "10s",
-            description = "Copy a file when it was unchanged for this time. Large files wait longer, up to an hour;"
-                    + " a file that keeps changing is copied after six times its wait. Default: ${DEFAULT-VALUE}.")
-    private long settle;
+    @Mixin
+    private PolicyOptions policy = new PolicyOptions();
 
     @Option(names = "--stage-only", description = "Only stage contents for programs that wait.")
     private boolean stageOnly;
@@ -117,16 +85,17 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--copies",
             paramLabel = "N",
             defaultValue = "4",
-            description =
-                    "Copy so many files at the same time, with 4 MiB of memory for each. Default: ${DEFAULT-VALUE}.")
+            description = "Copy so many files into each store at the same time, with 4 MiB of memory for each. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private int copies;
 
     @Option(
             names = "--stages",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Stage so many files at the same time, with 4 MiB of memory for each. Default:"
-                    + " ${DEFAULT-VALUE}.")
+            description =
+                    "Stage so many files from each store at the same time, with 4 MiB of memory for each. Default:"
+                            + " ${DEFAULT-VALUE}.")
     private int stages;
 
     @Option(
@@ -159,46 +128,56 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
         try (Host host = Host.system()) {
-            AgentLog log = target.log();
-            AgentStart start = new AgentStart(
-                    target.stores(),
+            Agent agent = new Agent(
+                    new AgentStores(places(), target.stores().opener(host)),
+                    options,
                     host,
-                    log,
-                    (stores, all) -> new Agent(
-                            stores, all ? options : options.withoutReleases(), host, log, path -> open(path, stores)));
-            Signals.on("TERM", start::stop);
-            Signals.on("INT", start::stop);
-            return start.run(once || dryRun) ? 0 : Failures.FAILED;
+                    target.log(),
+                    new Mounts(),
+                    TapeWork.of(TapeAccess.ofHost()));
+            Signals.on("TERM", agent::stop);
+            Signals.on("INT", agent::stop);
+            return agent.run() ? 0 : Failures.FAILED;
         }
     }
 
-    private Volume open(String path, List<ArchiveStore> stores) throws FsException {
-        Volume volume = new MountedVolume(path);
-        try {
-            for (ArchiveStore store : stageOnly ? List.<ArchiveStore>of() : stores) {
-                for (Path directory : Ownership.isOwner(volume, store) ? store.directories() : List.<Path>of()) {
+    private List<String> places() throws FsException {
+        StoreOptions stores = target.stores();
+        stores.forMount(target.mountPath());
+        ArchiveSettings settings = ArchiveSettings.NONE;
+        if (!stores.isEmpty()) {
+            try (Volume volume = new MountedVolume(target.mountPath())) {
+                settings = ArchiveSettings.read(volume);
+            }
+        }
+        return stores.places(settings);
+    }
+
+    private static final class Mounts implements Agent.Opener {
+        @Override
+        public Volume open(String path) throws FsException {
+            return new MountedVolume(path);
+        }
+
+        @Override
+        public void check(Volume volume, List<ArchiveStore> targets) throws FsException {
+            for (ArchiveStore store : targets) {
+                for (Path directory : store.directories()) {
                     ArchiveTarget.requireOutside(volume, directory);
                 }
             }
-            return volume;
-        } catch (FsException e) {
-            volume.close();
-            throw e;
         }
     }
 
     private AgentOptions options() {
-        if (lowWater < 0) {
-            lowWater = Math.max(0, highWater - 10);
-        }
-        check(lowWater <= highWater, "--low-water must not be above --high-water");
-        check(highWater > 0, "--high-water must be above 0");
+        String problem = PolicyOptions.problem(policy.given());
+        check(problem.isEmpty(), problem);
         check(copies > 0 && copies <= THREADS_MAX, "--copies must be 1 to " + THREADS_MAX);
         check(stages > 0 && stages <= THREADS_MAX, "--stages must be 1 to " + THREADS_MAX);
         check(pollMs > 0, "--poll-ms must be above 0");
         return new AgentOptions(
                 target.mountPath(),
-                new ReleasePolicy(releaseAfter == null ? -1 : releaseAfter, highWater, lowWater, keep),
+                policy.given(),
                 stageOnly,
                 once,
                 dryRun,
@@ -207,7 +186,6 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                 interval * 1000,
                 pollMs,
                 catalogInterval * 1000,
-                settle,
                 !noRecall);
     }
 

@@ -7,14 +7,13 @@ import org.scoutfs.app.requests.RequestOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.BulkStage;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
-import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +27,8 @@ import picocli.CommandLine.Option;
             "Stage files from the archive before programs need them.",
             "Without --store, any user can request files that they own or may read from the agent; the FILE - reads"
                     + " paths from standard input. Requests outlive the command.",
-            "With --store, only tape needs an agent. Cold copies are all ordered at once, and waited for. The exit"
-                    + " code is 1 if the archive lacks a part of a file, or a file does not fit."
+            "With --store or --all, only tape needs an agent. Cold copies are all ordered at once, and waited for. The"
+                    + " exit code is 1 if the archive lacks a part of a file, or a file does not fit."
         },
         footer = {
             "",
@@ -73,9 +72,9 @@ public final class StageCommand extends FilesCommand {
     }
 
     @Override
-    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, IOException, InterruptedException {
-        try (BulkStage stage = new BulkStage(volume, new Sources(volume, stores, acceptOlder), host, log)) {
+    boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
+        AgentLog log = context.log();
+        try (BulkStage stage = new BulkStage(context, acceptOlder)) {
             if (all) {
                 stage.addAll();
             }
@@ -86,7 +85,7 @@ public final class StageCommand extends FilesCommand {
             }
             return failed == 0;
         } finally {
-            saveUses(volume, stores, log);
+            saveUses(context.volume(), context.stores().answering(), log);
         }
     }
 

@@ -2,10 +2,8 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
 import org.scoutfs.archive.history.ExpiredSum;
@@ -14,13 +12,13 @@ import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.StoredBytes;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.Marks;
 import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
@@ -28,9 +26,6 @@ import org.scoutfs.libc.NameText;
 /** The files of a {@link RestorePlan}, with their contents from the stores. One thread. */
 final class StateFiles implements EarlierFiles {
     private final RestorePlan plan;
-
-    /** Stores that did not answer: they are tried last. */
-    private final Set<ArchiveStore> down = new HashSet<>();
 
     StateFiles(RestorePlan plan) {
         this.plan = plan;
@@ -62,7 +57,7 @@ final class StateFiles implements EarlierFiles {
                 item.proj());
         // where contents are is for the agent to say anew
         List<Xattr> xattrs = ExpiredSum.removedFrom(ino, inode).xattrs().stream()
-                .filter(xattr -> !ContentsChoice.isRecord(xattr))
+                .filter(xattr -> !ContentsChoice.isRecord(xattr) && !Marks.isMark(xattr.name()))
                 .filter(xattr -> !NameText.decode(xattr.name()).equals(OfflineVersion.NAME))
                 .map(xattr -> new Xattr(xattr.name(), xattr.value()))
                 .toList();
@@ -83,9 +78,12 @@ final class StateFiles implements EarlierFiles {
     public Bytes open(long ino) throws FsException, IOException {
         Choice chosen = Objects.requireNonNull(plan.file(ino));
         if (chosen.copies().isEmpty()) {
-            throw new DamagedObjectException("it was not archived yet in that state; try a later one");
+            throw new DamagedObjectException(
+                    chosen.outcome() == Outcome.ABSENT
+                            ? chosen.outcome().text()
+                            : "it was not archived yet in that state; try a later one");
         }
-        StoredBytes stored = new StoredBytes(chosen, down);
+        StoredBytes stored = new StoredBytes(plan.stores(), chosen);
         return new Bytes() {
             @Override
             public long nextData(long offset) throws IOException {
@@ -98,7 +96,7 @@ final class StateFiles implements EarlierFiles {
             }
 
             @Override
-            public void close() throws IOException {
+            public void close() {
                 stored.close();
             }
         };

@@ -3,19 +3,24 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.TapeProblems;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.report.LibraryReport;
+import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.output.ListingCommand;
@@ -41,7 +46,7 @@ import picocli.CommandLine.Mixin;
                     + " requests.",
             "",
             "Example:",
-            "  scoutfs archive status -p /mnt/volume --store /mnt/cold"
+            "  scoutfs archive status -p /mnt/volume "
         })
 public final class StatusCommand extends ListingCommand {
     private static final int LIMIT = 1000;
@@ -51,24 +56,29 @@ public final class StatusCommand extends ListingCommand {
 
     @Override
     protected void list(Output out) throws FsException, IOException {
-        try (Host host = Host.system()) {
-            List<ArchiveStore> stores = target.stores(host);
-            try (Volume volume = target.volume(stores)) {
-                for (ArchiveStore store : stores) {
-                    if (store != stores.getFirst()) {
-                        out.decoration("\n");
-                    }
-                    show(volume, store, host, out);
+        try (Host host = Host.system();
+                ArchiveTarget.Opened opened = target.open(host, false)) {
+            List<ArchiveStore> stores = opened.stores().all();
+            for (ArchiveStore store : stores) {
+                if (store != stores.getFirst()) {
+                    out.decoration("\n");
                 }
+                show(opened.volume(), store, opened.stores(), out);
             }
+            opened.stores().requireAll();
         }
     }
 
-    private void show(Volume volume, ArchiveStore store, Host host, Output out) throws FsException, IOException {
-        NamedValues present = present(volume, target.mountPath(), store);
-        if (store.isTape()) {
+    private void show(Volume volume, ArchiveStore store, StoreSet stores, Output out) throws FsException, IOException {
+        NamedValues present = present(volume, target.mountPath(), store, stores.isRetiring(store));
+        KnownStore known = stores.settings().store(store.id());
+        if (known != null) {
+            present.text("name", known.name()).text("state", known.state().word());
+        }
+        StoreListCommand.addStranded(volume, stores.settings(), present);
+        if (TapeStores.is(store)) {
             int number = 0;
-            List<Problem> reported = TapeProblems.of(store.location(), ArchiveProgress.of(store, host.clock()));
+            List<Problem> reported = TapeProblems.of(store.location(), ArchiveProgress.of(store, stores.clock()));
             for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
                 present.text("tape_problem_" + ++number, problem.what() + "; " + problem.advice());
             }
@@ -80,12 +90,17 @@ public final class StatusCommand extends ListingCommand {
         }
     }
 
-    private static NamedValues present(Volume volume, String mountPath, ArchiveStore store)
+    private static NamedValues present(Volume volume, String mountPath, ArchiveStore store, boolean retiring)
             throws FsException, IOException {
         StorePosition position = History.position(volume, store);
-        int behind = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), LIMIT)
-                .next()
-                .size();
+        List<Long> changed =
+                new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), LIMIT).nextInos();
+        long behind = retiring
+                ? 0
+                : Stream.concat(changed.stream(), ArchiveBacklog.dueByRule(volume, store).stream())
+                        .distinct()
+                        .limit(LIMIT)
+                        .count();
         NamedValues values = new NamedValues(NamedValues.Style.COLON)
                 .text("store", "%016x".formatted(store.id()))
                 .text("fsid", "%016x".formatted(store.fsid()))

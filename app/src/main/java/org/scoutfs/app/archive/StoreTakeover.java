@@ -97,8 +97,8 @@ final class StoreTakeover {
             IOException why = failed.get(store);
             if (why != null) {
                 remarks.accept("the new volume can only stage from " + store.location() + ", which cannot be written ("
-                        + Reason.of(why) + "). To archive again, make a new store with 'scoutfs archive init' and name"
-                        + " both to the agents: they fill the new one from the old one. Or make it writable, and run"
+                        + Reason.of(why) + "). To archive again, add a new store with 'scoutfs archive store add':"
+                        + " the agents fill the new one from the old one. Or make it writable, and run"
                         + " 'scoutfs archive adopt'");
             }
         }

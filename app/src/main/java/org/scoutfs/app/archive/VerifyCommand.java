@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
@@ -38,21 +38,21 @@ import picocli.CommandLine.Spec;
                     + " Copies on tape are only compared with the indexes: 'scoutfs tape verify' reads them.",
             "",
             "Examples:",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold /mnt/volume/a/file",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --all",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --store /mnt/disks --all --repair",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --budget 100G",
-            "  scoutfs archive verify -p /mnt/volume --store /mnt/cold --report"
+            "  scoutfs archive verify -p /mnt/volume /mnt/volume/a/file",
+            "  scoutfs archive verify -p /mnt/volume --all",
+            "  scoutfs archive verify -p /mnt/volume --all --repair",
+            "  scoutfs archive verify -p /mnt/volume --budget 100G",
+            "  scoutfs archive verify -p /mnt/volume --report"
         })
 public final class VerifyCommand extends FilesCommand {
     @Option(
             names = {"-a", "--all"},
-            description = "Verify all files of the volume, and the catalog.")
+            description = "Verify all files of the volume, the catalog, and the copies of earlier states.")
     private boolean all;
 
     @Option(
             names = {"--repair", "--mend"},
-            description = "Make lost and damaged copies anew: from the volume, or from another store that is named.")
+            description = "Make lost and damaged copies anew: from the volume, or from another store.")
     private boolean repair;
 
     @Option(
@@ -91,7 +91,7 @@ public final class VerifyCommand extends FilesCommand {
     @Option(
             names = "--agent-options",
             parameterConsumer = AgentStoreOptions.class,
-            description = "Use the stores in the options of 'scoutfs archive run' that follow.")
+            description = "Also use the stores in the options of 'scoutfs archive run' that follow.")
     @SuppressWarnings("UnusedVariable") // its consumer does the work
     private boolean agentOptions;
 
@@ -127,13 +127,18 @@ public final class VerifyCommand extends FilesCommand {
     }
 
     @Override
-    boolean run(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, IOException, InterruptedException {
+    boolean needsAllStores() {
+        return command.commandLine().getParseResult().hasMatchedOption("--agent-options");
+    }
+
+    @Override
+    boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
+        boolean complete = context.stores().missing().isEmpty();
         if (report) {
-            report(volume, stores, host);
-            return true;
+            report(context.volume(), context.stores().all(), context.stores().host());
+            return complete;
         }
-        return budget == null ? verify(volume, stores, host, log) : verifyWithin(budget, volume, stores, host, log);
+        return (budget == null ? verify(context) : verifyWithin(budget, context)) && complete;
     }
 
     private void report(Volume volume, List<ArchiveStore> stores, Host host)
@@ -159,17 +164,16 @@ public final class VerifyCommand extends FilesCommand {
     }
 
     /** A store that fails does not keep the others from their turns. */
-    private boolean verifyWithin(long bytes, Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, InterruptedException {
+    private boolean verifyWithin(long bytes, ArchiveContext context) throws FsException, InterruptedException {
+        List<ArchiveStore> stores = context.stores().all();
+        AgentLog log = context.log();
         ScheduledVerification.Options options =
                 new ScheduledVerification.Options(bytes, every == null ? 0 : every, maxAge, restoreCold, repair);
-        Sources sources = new Sources(volume, stores, false);
         boolean sound = true;
         for (ArchiveStore store : stores) {
             String prefix = stores.size() == 1 ? "" : store.location() + ": ";
             try {
-                ScheduledVerification run =
-                        new ScheduledVerification(volume, store, sources, host.clock(), log, options);
+                ScheduledVerification run = new ScheduledVerification(context, store, options);
                 sound &= run.run();
                 log.plain(prefix + run.summary());
             } catch (IOException e) {
@@ -180,16 +184,16 @@ public final class VerifyCommand extends FilesCommand {
         return sound;
     }
 
-    private boolean verify(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log)
-            throws FsException, IOException, InterruptedException {
+    private boolean verify(ArchiveContext context) throws FsException, IOException, InterruptedException {
+        List<ArchiveStore> stores = context.stores().all();
+        AgentLog log = context.log();
         if (repair) {
-            Ownership.requireOwner(volume, stores);
+            Ownership.requireOwner(context.volume(), stores);
         }
         boolean sound = true;
-        Sources sources = new Sources(volume, stores, false);
         List<Verifier> verifiers = new ArrayList<>();
         for (ArchiveStore store : stores) {
-            Verifier verifier = new Verifier(volume, store, sources, host.clock(), log, repair);
+            Verifier verifier = new Verifier(context, store, repair);
             if (all) {
                 verifier.verifyAll();
             }

@@ -17,8 +17,9 @@ import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.store.VerifyState.Part;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.TapeCopy;
 import org.scoutfs.archive.verify.ScheduledVerification;
-import org.scoutfs.archive.verify.TapeCopy;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -59,15 +60,15 @@ final class VerifyReport {
         }
         if (state != null) {
             String problem = state.problem(nowSeconds);
-            if (problem.isEmpty() && store.isTape()) {
-                problem = UnreadCartridges.problem(store.tape(), state.maxAgeSeconds(), nowSeconds);
+            if (problem.isEmpty()) {
+                problem = store.layout().unreadMedia(state.maxAgeSeconds(), nowSeconds);
             }
             if (!problem.isEmpty()) {
                 values.text("problem", problem);
             }
             addRounds(values, state);
         }
-        if (store.isTape()) {
+        if (TapeStores.is(store)) {
             addOldestCartridge(values);
         }
         values.unsigned("damaged_files", damaged.size());
@@ -82,7 +83,7 @@ final class VerifyReport {
     }
 
     private void addOldestCartridge(NamedValues values) throws IOException {
-        List<CartridgeRecord> cartridges = UnreadCartridges.since(store.tape(), Long.MAX_VALUE);
+        List<CartridgeRecord> cartridges = UnreadCartridges.since(TapeStores.data(store), Long.MAX_VALUE);
         if (!cartridges.isEmpty()) {
             values.text("oldest_cartridge", cartridges.getFirst().barcode());
             time(values, "oldest_cartridge_last_read", cartridges.getFirst().verifiedSeconds());
@@ -141,7 +142,7 @@ final class VerifyReport {
         ArchiveRecord record = record(ino);
         ReadTimes.Times when = record == null ? ReadTimes.Times.NEVER : times(record);
         DamageNotes.Note note = damaged.contains(ino) ? store.damage().get(ino) : null;
-        TapeCopy onTape = record != null && store.isTape() ? TapeCopy.of(store, record.place()) : null;
+        TapeCopy onTape = record != null && TapeStores.is(store) ? TapeCopy.of(store, record.place()) : null;
         boolean isDamaged = record != null
                         && note != null
                         && note.place().equals(record.place().toString())
@@ -165,7 +166,7 @@ final class VerifyReport {
 
     /** A repaired copy has the digest of the one that it replaces, but not its times. */
     private ReadTimes.Times times(ArchiveRecord record) throws IOException {
-        if (store.isTape()) {
+        if (TapeStores.is(store)) {
             return new ReadTimes.Times(TapeCopy.of(store, record.place()).verifiedSeconds(), 0);
         }
         return times.of(record.place()).since(record.archivedSeconds());

@@ -62,7 +62,7 @@ final class RestoredTree implements AutoCloseable {
                 case EARLIER_VERSION -> OUTDATED;
                 case INTERIM -> Note.INTERIM;
                 case EARLIER_FILE -> PREDECESSOR;
-                case EXACT, DAMAGED, UNFILLED -> null;
+                case EXACT, DAMAGED, ABSENT, UNFILLED -> null;
             };
         }
     }

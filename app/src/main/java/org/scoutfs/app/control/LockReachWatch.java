@@ -68,11 +68,12 @@ final class LockReachWatch {
 
     void check() {
         Reach now = reach.get();
-        String reason = switch (scope) {
-            case LOCAL -> "";
-            case CLUSTER -> obstacle(now);
-            case DEFAULT -> now == Reach.LOCAL || now == Reach.OLD_LEADER ? noticed() : "";
-        };
+        String reason =
+                switch (scope) {
+                    case LOCAL -> "";
+                    case CLUSTER -> obstacle(now);
+                    case DEFAULT -> now == Reach.LOCAL || now == Reach.OLD_LEADER ? noticed() : "";
+                };
         if (reason.isEmpty()) {
             troubles.over(Trouble.FILE_LOCKS);
         } else {
@@ -105,7 +106,7 @@ final class LockReachWatch {
     private void saw(ListedLock lock, long now) {
         String program = lock.program().isEmpty() ? "a program" : ShownText.of(lock.program());
         seen = "inode " + Long.toUnsignedString(lock.ino()) + " was locked"
-                + (lock.pid() == 0 ? "" : " by " + program + " (process " + lock.pid() + ")") + " on this host only";
+                + (lock.pid() == 0 ? "" : ProcessPhrase.of(program, lock.pid())) + " on this host only";
         seenNanos = now;
         if (now - nextWarning >= 0) {
             nextWarning = now + REPEAT_NANOS;

@@ -141,20 +141,21 @@ record StallFinder(
         WaitCause cause = wait.cause();
         CallingProcess caller = CallingProcess.of(wait.tid());
         Culprit culprit = culprit(wait);
-        String what = switch (cause) {
-            case null -> "";
-            case LOCK, DEVICE -> " for " + wait.what();
-            default -> " for " + cause.text() + (wait.what().isEmpty() ? "" : " (" + wait.what() + ")");
-        };
+        String what =
+                switch (cause) {
+                    case null -> "";
+                    case LOCK, DEVICE -> " for " + wait.what();
+                    default -> " for " + cause.text() + (wait.what().isEmpty() ? "" : " (" + wait.what() + ")");
+                };
         return new Stall(
                 Stall.Kind.OPERATION,
                 wait.causeNanos(),
                 wait.operation(),
                 cause == null ? "other" : cause.word(),
                 culprit.host,
-                wait.operation() + " of inode " + Long.toUnsignedString(wait.ino()) + " by " + caller.name()
-                        + " (process " + caller.pid() + ") has waited " + seconds(wait.causeNanos()) + what
-                        + (culprit.text.isEmpty() ? "" : "; " + culprit.text));
+                wait.operation() + " of inode " + Long.toUnsignedString(wait.ino())
+                        + ProcessPhrase.of(caller.name(), caller.pid()) + " has waited " + seconds(wait.causeNanos())
+                        + what + (culprit.text.isEmpty() ? "" : "; " + culprit.text));
     }
 
     /** What holds up every kind of wait. */

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.agent.AgentStores;
+import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.release.NamedReleases;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.Releaser;
@@ -25,6 +27,8 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
@@ -137,13 +141,17 @@ final class ArchiveTour {
                 POLL_MS,
                 /* catalogMs= */ 0,
                 /* settleSeconds= */ 0);
-        if (!new Agent(List.of(store), options, host, log, _ -> stage.volume()).run()) {
+        AgentStores stores = new AgentStores(
+                List.of(store.location()),
+                place -> ArchiveStore.open(NameText.path(place), host.random().nextLong()));
+        if (!new Agent(stores, options, host, log, _ -> stage.volume(), (_, _, _) -> Devices.NONE).run()) {
             throw failure(goal);
         }
     }
 
     private void release(Volume volume, ArchiveStore store, long ino) throws IOException, FsException {
-        Releaser releaser = new Releaser(volume, List.of(store), _ -> false, demo.clock, log, () -> false, false);
+        Releaser releaser =
+                new Releaser(new ArchiveContext(volume, StoreSet.of(List.of(store), host), log), _ -> false, false);
         NamedReleases releases = new NamedReleases(releaser, log);
         releases.add(name, ino, /* alone= */ true);
         if (!releases.finish()) {

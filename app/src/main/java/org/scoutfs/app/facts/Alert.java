@@ -113,8 +113,8 @@ public enum Alert {
             Severity.CRITICAL,
             "programs wait for contents that cannot be brought back",
             "see to the reason; the agent tries again every five seconds",
-            "The store does not answer, the data device is full, or the agent lacks a permission. 'scoutfs status"
-                    + " --store STORE' has the reason."),
+            "The store does not answer, the data device is full, or the agent lacks a permission. 'scoutfs status'"
+                    + " has the reason."),
     ARCHIVE_LACKS_CONTENTS(
             Severity.CRITICAL,
             "programs get errors, since the archive does not have released contents",
@@ -124,7 +124,7 @@ public enum Alert {
     ARCHIVE_COPIES_DAMAGED(
             Severity.CRITICAL,
             "copies in the archive are damaged",
-            "run 'scoutfs archive verify --all --repair' with all stores",
+            "run 'scoutfs archive verify --all --repair'",
             "'scoutfs archive status' names the files."),
     CARTRIDGE_WANTED(
             Severity.CRITICAL,
@@ -246,7 +246,7 @@ public enum Alert {
             "the agent cannot use this archive store",
             "enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the"
                     + " agent tries again every ten seconds",
-            "'scoutfs status --store STORE' has the reason."),
+            "'scoutfs status' has the reason."),
     ARCHIVE_STORE_EXPOSED(
             Severity.WARNING,
             "other users can read the archived files of all users",
@@ -256,7 +256,7 @@ public enum Alert {
             Severity.WARNING,
             "files cannot be archived",
             "see to the reason; the agent tries them again",
-            "These files exist only once; the others are archived. 'scoutfs status --store STORE' names one with its"
+            "These files exist only once; the others are archived. 'scoutfs status' names one with its"
                     + " reason, the agent's log all of them."),
     ARCHIVE_UNVERIFIED(
             Severity.WARNING,

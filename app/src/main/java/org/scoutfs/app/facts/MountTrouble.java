@@ -90,8 +90,10 @@ final class MountTrouble {
             advice = "no host is known to hold them up: 'scoutfs top --cluster' shows what keeps the volume busy";
             urgent = TimeUnit.NANOSECONDS.toSeconds(stall.nanos()) >= Problem.SLOW_WAIT_SECONDS;
         }
-        Problem problem = Alert.PROGRAMS_WAIT.problem(mount.mountPoint(), stall.text());
-        return new Problem(problem.alert(), urgent, problem.where(), problem.what(), advice);
+        return Alert.PROGRAMS_WAIT
+                .problem(mount.mountPoint(), "")
+                .withReasonOfDaemon(stall.text())
+                .withAdvice(urgent, advice);
     }
 
     /** @param reason and what helps, in sentences; empty if the daemon does not say it */

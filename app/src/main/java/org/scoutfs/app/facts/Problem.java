@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.scoutfs.app.control.ProcessPhrase;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Counted;
@@ -23,8 +22,9 @@ import org.scoutfs.error.Counted;
  * @param where the mount's directory or the volume's id; users' text
  * @param what is wrong
  * @param advice what to do
+ * @param publicWhat what is wrong, for a page without a login: it names no user's file or program
  */
-public record Problem(String alert, boolean urgent, String where, String what, String advice) {
+public record Problem(String alert, boolean urgent, String where, String what, String advice, String publicWhat) {
     /** A figure of leaders: how many dead mounts are to be fenced. */
     public static final String UNFENCED = "fence_requests_unanswered";
 
@@ -41,30 +41,34 @@ public record Problem(String alert, boolean urgent, String where, String what, S
     static final double DATA_LOW = 0.05;
     static final long ARCHIVE_LATE_SECONDS = 6 * 3600;
 
-    /** Their reasons come from agents and scrubs, which name users' files. Daemons name only inodes. */
-    private static final Set<String> WITH_FILE_NAMES = Stream.of(
-                    Alert.ARCHIVE_STORE_FAILS,
-                    Alert.ARCHIVE_FILES_FAIL,
-                    Alert.STAGING_FAILS,
-                    Alert.CARTRIDGE_WANTED,
-                    Alert.ARCHIVE_LACKS_CONTENTS,
-                    Alert.ARCHIVE_COPIES_DAMAGED,
-                    Alert.RELEASES_REFUSED,
-                    Alert.SCRUB_FOUND,
-                    Alert.SCRUB_FAILS)
-            .map(Alert::alertName)
-            .collect(Collectors.toUnmodifiableSet());
+    /** Makes a problem that everybody may see. */
+    public Problem(String alert, boolean urgent, String where, String what, String advice) {
+        this(alert, urgent, where, what, advice, what);
+    }
 
-    /** As everybody may see it: without a reason that can name a user's file. */
+    /** Returns it as everybody may see it. */
     public Problem withoutFileNames() {
-        if (alert.equals(Alert.PROGRAMS_WAIT.alertName()) || alert.equals(Alert.FILE_LOCKS_LOCAL.alertName())) {
-            // A process has the name of its program's file.
-            return new Problem(alert, urgent, where, what.replaceFirst(" by .* \\(process [0-9]+\\)", ""), advice);
-        }
-        int reason = what.indexOf(": ");
-        return reason < 0 || !WITH_FILE_NAMES.contains(alert)
-                ? this
-                : new Problem(alert, urgent, where, what.substring(0, reason) + ": " + FOR_ROOT, advice);
+        return new Problem(alert, urgent, where, publicWhat, advice);
+    }
+
+    /** Adds a reason from an agent or a scrub, which may name the files of users. */
+    Problem withPrivateReason(String reason) {
+        return new Problem(alert, urgent, where, what + ": " + reason, advice, publicWhat + ": " + FOR_ROOT);
+    }
+
+    /** Adds a reason from a daemon. That names only inodes, but a process has the name of its program's file. */
+    Problem withReasonOfDaemon(String reason) {
+        return new Problem(
+                alert,
+                urgent,
+                where,
+                what + ": " + reason,
+                advice,
+                publicWhat + ": " + ProcessPhrase.removedFrom(reason));
+    }
+
+    Problem withAdvice(boolean nowUrgent, String other) {
+        return new Problem(alert, nowUrgent, where, what, other, publicWhat);
     }
 
     /**
@@ -162,7 +166,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case INPUT_OUTPUT_ERROR -> Alert.INPUT_OUTPUT_ERRORS.problem(where, reason, ", the last one");
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
-            case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, reason);
+            case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
             case FILE_LOCK_CONFLICT -> Alert.FILE_LOCKS_CONFLICT.problem(where, reason);
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
@@ -202,20 +206,16 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         String where = store.path();
         if (store.progress() == null) {
             Problem down = Alert.ARCHIVE_STORE_DOWN.problem(where, store.forbidden() ? "it is private" : "");
-            found.add(
-                    store.forbidden()
-                            ? new Problem(down.alert, down.urgent, where, down.what, "run the command as root")
-                            : down);
+            found.add(store.forbidden() ? down.withAdvice(down.urgent, "run the command as root") : down);
         } else {
             List<Problem> tape = TapeProblems.of(where, store.progress());
-            boolean onTape = store.progress().tape() != null;
+            boolean onTape = TapeProgress.of(store.progress()) != null;
             store.progress().troubles().forEach((trouble, reason) -> {
                 Problem problem = of(trouble, where, reason);
                 if (onTape && trouble == ArchiveTrouble.STORE) {
-                    found.add(new Problem(problem.alert, problem.urgent, where, problem.what, TapeProblems.RETRIED));
+                    found.add(problem.withAdvice(problem.urgent, TapeProblems.RETRIED));
                 } else if (onTape && trouble == ArchiveTrouble.DAMAGED) {
-                    found.add(new Problem(
-                            problem.alert, problem.urgent, where, problem.what, TapeProblems.REPACK + problem.advice));
+                    found.add(problem.withAdvice(problem.urgent, TapeProblems.REPACK + problem.advice));
                 } else if (trouble != ArchiveTrouble.TAPE || !TapeProblems.namesWanted(tape)) {
                     found.add(problem);
                 }
@@ -232,17 +232,22 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     /** What the agents of a store tell of. */
     private static Problem of(ArchiveTrouble trouble, String where, String reason) {
-        return switch (trouble) {
-            case STORE -> Alert.ARCHIVE_STORE_FAILS.problem(where, reason);
-            case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL.problem(where, reason);
-            case STAGING -> Alert.STAGING_FAILS.problem(where, reason);
-            case TAPE -> Alert.CARTRIDGE_WANTED.problem(where, reason);
-            case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED.problem(where, reason);
-            case LOST -> Alert.ARCHIVE_LACKS_CONTENTS.problem(where, reason);
-            case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED.problem(where, reason);
-            case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED.problem(where, reason);
-            case RELEASING -> Alert.RELEASES_REFUSED.problem(where, reason);
-        };
+        Alert alert =
+                switch (trouble) {
+                    case STORE -> Alert.ARCHIVE_STORE_FAILS;
+                    case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL;
+                    case STAGING -> Alert.STAGING_FAILS;
+                    case TAPE -> Alert.CARTRIDGE_WANTED;
+                    case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED;
+                    case LOST -> Alert.ARCHIVE_LACKS_CONTENTS;
+                    case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
+                    case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
+                    case RELEASING -> Alert.RELEASES_REFUSED;
+                };
+        // These two are found in the store itself, and are about no file.
+        return trouble == ArchiveTrouble.EXPOSED || trouble == ArchiveTrouble.UNVERIFIED
+                ? alert.problem(where, reason)
+                : alert.problem(where, "").withPrivateReason(reason);
     }
 
     private static void ofScrub(ScrubFacts scrub, List<Problem> found) {
@@ -251,11 +256,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             String where = "volume " + scrub.fsid();
             String count = Counted.of(problems.size(), "problem");
             String subject = scrub.subject() + ", the first";
-            String first = problems.getFirst();
-            found.add(
-                    scrub.contents()
-                            ? Alert.SCRUB_FOUND.problem(where, first, count, subject, RESTORE)
-                            : Alert.SCRUB_FOUND.problem(where, first, count, subject));
+            Problem problem = scrub.contents()
+                    ? Alert.SCRUB_FOUND.problem(where, "", count, subject, RESTORE)
+                    : Alert.SCRUB_FOUND.problem(where, "", count, subject);
+            found.add(problem.withPrivateReason(problems.getFirst()));
         }
     }
 

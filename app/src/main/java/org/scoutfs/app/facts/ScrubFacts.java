@@ -55,8 +55,9 @@ public record ScrubFacts(String fsid, boolean contents, ScrubRecord last, String
     public static List<Problem> failures(List<ScrubFacts> scrubs) {
         return scrubs.stream()
                 .filter(scrub -> !scrub.failure.isEmpty())
-                .map(scrub ->
-                        Alert.SCRUB_FAILS.problem("volume " + scrub.fsid, scrub.failure, " of " + scrub.subject()))
+                .map(scrub -> Alert.SCRUB_FAILS
+                        .problem("volume " + scrub.fsid, "", " of " + scrub.subject())
+                        .withPrivateReason(scrub.failure))
                 .toList();
     }
 }

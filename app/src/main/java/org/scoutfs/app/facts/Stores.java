@@ -3,6 +3,7 @@ package org.scoutfs.app.facts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,13 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.Stall;
 import org.scoutfs.cli.system.TimedCalls;
@@ -37,31 +44,61 @@ public final class Stores {
     /** The first poll of a store also loads classes, which takes many seconds on a busy host. */
     private static final long START_TIMEOUT_MS = 20_000;
 
+    /** A service that polls all day gives a bucket this rest. A poll takes about a dozen requests. */
+    public static final long SERVICE_REST_MS = 300_000;
+
     private final List<String> names;
     private final long timeoutMs;
     private final long restNanos;
+    private final long bucketRestNanos;
     private final Source source;
     private final TimedCalls<Optional<ArchiveProgress>> questions = new TimedCalls<>();
     private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
     private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
     private final Map<String, Answer<Map<Long, String>>> formerOwners = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
+
+    /** The stores that the volumes have named last, by fsid. */
+    private final Map<Long, List<Target>> ofVolumes = new ConcurrentHashMap<>();
+
     private final AtomicBoolean started = new AtomicBoolean();
 
     private record Answer<T>(@Nullable T found, long nanos) {}
 
+    /**
+     * A store to poll.
+     *
+     * @param shown its place without options
+     * @param mountPoint of the volume that has named it; null if the user has
+     */
+    record Target(String shown, String place, @Nullable String mountPoint) {
+        StorageOptions options() {
+            return mountPoint == null ? new S3Options() : new S3Options().forMount(mountPoint);
+        }
+    }
+
     /** Stores and time, which tests replace. */
     static class Source {
-        ArchiveProgress progress(String store) throws IOException {
-            return ArchiveProgress.of(store);
+        /** Returns the places of the active stores of a volume; none for a user who is not root. */
+        List<String> places(String mountPoint) throws FsException {
+            try (Volume volume = new MountedVolume(mountPoint)) {
+                return ArchiveSettings.read(volume).stores().stream()
+                        .filter(store -> store.state() == KnownStore.State.ACTIVE)
+                        .map(KnownStore::place)
+                        .toList();
+            }
         }
 
-        ArchiveBacklog backlog(String store, Map<Long, String> mountPoints) throws FsException, IOException {
-            return ArchiveBacklog.of(store, mountPoints);
+        ArchiveProgress progress(Target store) throws IOException {
+            return ArchiveProgress.of(store.place, store.options());
         }
 
-        Map<Long, String> formerOwners(String store, Map<Long, String> mountPoints) throws FsException, IOException {
-            return FormerOwners.of(store, mountPoints);
+        ArchiveBacklog backlog(Target store, Map<Long, String> mountPoints) throws FsException, IOException {
+            return ArchiveBacklog.of(store.place, store.options(), mountPoints);
+        }
+
+        Map<Long, String> formerOwners(Target store, Map<Long, String> mountPoints) throws FsException, IOException {
+            return FormerOwners.of(store.place, store.options(), mountPoints);
         }
 
         long nanos() {
@@ -74,15 +111,21 @@ public final class Stores {
     }
 
     /**
-     * @param names directories, or {@code s3://BUCKET/PREFIX}
+     * @param names directories, or {@code s3://BUCKET/PREFIX}; none for the stores that the mounted volumes know
      * @param timeoutMs how long stores and volumes have for their answers
      * @param restMs between two polls of a bucket, and two looks at what a store lacks, which open some hundred files
      */
     public Stores(List<String> names, long timeoutMs, long restMs) {
-        this(names, timeoutMs, restMs, new Source());
+        this(names, timeoutMs, restMs, restMs);
     }
 
-    Stores(List<String> names, long timeoutMs, long restMs, Source source) {
+    /** As the other, with a longer rest for buckets. */
+    public Stores(List<String> names, long timeoutMs, long restMs, long bucketRestMs) {
+        this(names, timeoutMs, restMs, bucketRestMs, new Source());
+    }
+
+    Stores(List<String> names, long timeoutMs, long restMs, long bucketRestMs, Source source) {
+        this.bucketRestNanos = TimeUnit.MILLISECONDS.toNanos(bucketRestMs);
         this.names = names.stream().map(Storages::shown).distinct().toList();
         this.timeoutMs = timeoutMs;
         this.restNanos = TimeUnit.MILLISECONDS.toNanos(restMs);
@@ -97,43 +140,72 @@ public final class Stores {
         mounts.stream()
                 .filter(mount -> mount.isUp() && !mount.isUnreadable() && !isHeldUp(mount))
                 .forEach(mount -> mountPoints.put(Long.parseUnsignedLong(mount.fsid(), 16), mount.mountPoint()));
+        long startMs = started.getAndSet(true) ? 0 : source.startTimeoutMs();
+        List<Target> targets = targets(mounts, mountPoints, startMs);
         Map<String, Callable<Optional<ArchiveProgress>>> ofDirectories = new LinkedHashMap<>();
         Map<String, Callable<Optional<ArchiveProgress>>> ofBuckets = new LinkedHashMap<>();
-        Map<String, Callable<Optional<ArchiveProgress>>> ofVolumes = new LinkedHashMap<>();
-        for (String path : names) {
+        Map<String, Callable<Optional<ArchiveProgress>>> ofBacklogs = new LinkedHashMap<>();
+        for (Target target : targets) {
+            String path = target.shown;
             if (!Storages.isRemote(path)) {
                 ofDirectories.put(path, () -> {
                     forbidden.put(path, Storages.isForbidden(path));
-                    return answer(() -> source.progress(path));
+                    return answer(() -> source.progress(target));
                 });
-            } else if (isDue(buckets.get(path))) {
-                ofBuckets.put(path, () -> keep(buckets, path, () -> source.progress(path)));
+            } else if (isDue(buckets, path)) {
+                ofBuckets.put(path, () -> keep(buckets, path, () -> source.progress(target)));
             }
-            if (isDue(backlogs.get(path))) {
+            if (isDue(backlogs, path)) {
                 // Apart from the others: these are asked of volumes, which may not answer.
-                (Storages.isRemote(path) ? ofBuckets : ofVolumes).put("backlog of " + path, () -> {
+                (Storages.isRemote(path) ? ofBuckets : ofBacklogs).put("backlog of " + path, () -> {
                     Optional<ArchiveProgress> _ =
-                            keep(formerOwners, path, () -> source.formerOwners(path, mountPoints));
-                    return keep(backlogs, path, () -> source.backlog(path, mountPoints));
+                            keep(formerOwners, path, () -> source.formerOwners(target, mountPoints));
+                    return keep(backlogs, path, () -> source.backlog(target, mountPoints));
                 });
             }
         }
-        long deadline = TimedCalls.deadline(started.getAndSet(true) ? timeoutMs : timeoutMs + source.startTimeoutMs());
+        long deadline = TimedCalls.deadline(timeoutMs + startMs);
         TimedCalls.Asked<Optional<ArchiveProgress>> bucketPolls = questions.begin(ofBuckets);
-        TimedCalls.Asked<Optional<ArchiveProgress>> volumePolls = questions.begin(ofVolumes);
+        TimedCalls.Asked<Optional<ArchiveProgress>> volumePolls = questions.begin(ofBacklogs);
         long volumeDeadline = TimedCalls.deadline(timeoutMs);
         Map<String, Optional<ArchiveProgress>> answers =
                 questions.begin(ofDirectories).await(deadline);
         volumePolls.await(volumeDeadline);
         bucketPolls.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
-        for (String path : names) {
+        for (String path : targets.stream().map(Target::shown).toList()) {
             ArchiveProgress progress = Storages.isRemote(path)
-                    ? recent(buckets.get(path))
+                    ? recent(buckets, path)
                     : answers.getOrDefault(path, Optional.empty()).orElse(null);
-            found.add(new StoreFacts(path, progress, recent(backlogs.get(path)), forbidden.getOrDefault(path, false)));
+            found.add(new StoreFacts(path, progress, recent(backlogs, path), forbidden.getOrDefault(path, false)));
         }
         return found.stream().map(store -> withFormerOwners(store, found)).toList();
+    }
+
+    /** A volume that does not answer keeps the stores that it has named before. */
+    private List<Target> targets(List<MountFacts> mounts, Map<Long, String> mountPoints, long startMs)
+            throws InterruptedException {
+        if (!names.isEmpty()) {
+            return names.stream().map(name -> new Target(name, name, null)).toList();
+        }
+        ofVolumes.keySet().removeIf(fsid -> mounts.stream()
+                .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
+        Map<String, Callable<Optional<ArchiveProgress>>> calls = new LinkedHashMap<>();
+        mountPoints.forEach((fsid, mountPoint) -> calls.put("stores of " + fsid, () -> {
+            answer(() -> source.places(mountPoint))
+                    .ifPresent(places -> ofVolumes.put(
+                            fsid,
+                            places.stream()
+                                    .map(place -> new Target(Storages.withoutOptions(place), place, mountPoint))
+                                    .toList()));
+            return Optional.empty();
+        }));
+        questions.begin(calls).await(TimedCalls.deadline(timeoutMs + Math.min(timeoutMs, startMs)));
+        Map<String, Target> all = new LinkedHashMap<>();
+        new TreeMap<>(ofVolumes)
+                .values()
+                .forEach(some -> some.forEach(target -> all.putIfAbsent(target.shown, target)));
+        return List.copyOf(all.values());
     }
 
     private static boolean isHeldUp(MountFacts mount) {
@@ -145,7 +217,7 @@ public final class Stores {
     private StoreFacts withFormerOwners(StoreFacts store, List<StoreFacts> all) {
         ArchiveProgress progress = store.progress();
         Map<Long, String> former =
-                new TreeMap<>(Objects.requireNonNullElse(recent(formerOwners.get(store.path())), Map.of()));
+                new TreeMap<>(Objects.requireNonNullElse(recent(formerOwners, store.path()), Map.of()));
         all.stream().map(StoreFacts::progress).filter(Objects::nonNull).forEach(other -> former.remove(other.fsid()));
         return progress == null || former.isEmpty()
                 ? store
@@ -156,12 +228,21 @@ public final class Stores {
                         store.forbidden());
     }
 
-    private boolean isDue(@Nullable Answer<?> last) {
-        return last == null || source.nanos() - last.nanos >= restNanos;
+    private long restNanos(String path) {
+        return Storages.isRemote(path) ? bucketRestNanos : restNanos;
     }
 
-    private <T> @Nullable T recent(@Nullable Answer<T> last) {
-        return last == null || source.nanos() - last.nanos > restNanos + LATE_NANOS ? null : last.found;
+    /** A store that has failed gets no long rest: its alert is to end soon after the failure. */
+    private boolean isDue(Map<String, ? extends Answer<?>> known, String path) {
+        Answer<?> last = known.get(path);
+        return last == null
+                || source.nanos() - last.nanos
+                        >= (last.found == null ? Math.min(LATE_NANOS, restNanos(path)) : restNanos(path));
+    }
+
+    private <T> @Nullable T recent(Map<String, Answer<T>> known, String path) {
+        Answer<T> last = known.get(path);
+        return last == null || source.nanos() - last.nanos > restNanos(path) + LATE_NANOS ? null : last.found;
     }
 
     /** Puts the answer into {@code known}, even if it comes too late for its caller. */

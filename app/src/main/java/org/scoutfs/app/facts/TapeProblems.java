@@ -3,11 +3,12 @@ package org.scoutfs.app.facts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.TapeProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.tape.status.TapeProgress;
 
 /** What is wrong with the drives and cartridges of a tape store. */
 public final class TapeProblems {
@@ -23,7 +24,7 @@ public final class TapeProblems {
 
     /** Empty for other stores. Files that wait for a cartridge are among the troubles of the store. */
     public static List<Problem> of(String where, ArchiveProgress progress) {
-        TapeProgress tape = progress.tape();
+        TapeProgress tape = TapeProgress.of(progress);
         LibraryReport library = tape == null ? null : tape.library();
         if (library == null) {
             return tape == null ? List.of() : List.of(Alert.TAPE_UNSERVED.problem(where, ""));
@@ -58,7 +59,7 @@ public final class TapeProblems {
      * With the losses by the store's records in place of the reported ones: a report is some seconds old, or missing.
      */
     public static List<Problem> withPresentLosses(List<Problem> reported, ArchiveStore store) throws IOException {
-        List<CartridgeRecord> all = store.tape().cartridges().all();
+        List<CartridgeRecord> all = TapeStores.data(store).cartridges().all();
         List<Problem> found = losses(
                 store.location(),
                 CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
@@ -86,7 +87,7 @@ public final class TapeProblems {
 
     /** Whether all cartridges are known to be trusted; true for other stores. */
     static boolean isWhole(ArchiveProgress progress) {
-        TapeProgress tape = progress.tape();
+        TapeProgress tape = TapeProgress.of(progress);
         LibraryReport library = tape == null ? null : tape.library();
         return library == null
                 ? tape == null

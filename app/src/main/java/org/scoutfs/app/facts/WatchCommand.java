@@ -13,13 +13,15 @@ import org.scoutfs.cli.system.Signals;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A command that looks at the mounts of this host, and at archive stores if it is given some. */
+/** A command that looks at the mounts of this host, and at their archive stores. */
 @Command
 public abstract class WatchCommand extends CommandWithHelp implements Callable<Integer> {
     @Option(
             names = {"-s", "--store"},
             paramLabel = "DIR",
-            description = "Also look at this archive store. The option may be given more than once.")
+            description =
+                    "Show this archive store, and not those that the volumes know. The option may be given more than"
+                            + " once.")
     protected List<String> stores = new ArrayList<>();
 
     @Option(

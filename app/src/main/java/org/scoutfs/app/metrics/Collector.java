@@ -14,6 +14,7 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.format.VolumeLayout;
@@ -44,7 +45,7 @@ final class Collector {
     /** @param run where mounts have their directories */
     Collector(Path run, List<String> stores) {
         this.host = new MountReader(run, List.of(), TIMEOUT_MS);
-        this.stores = new Stores(stores, TIMEOUT_MS, 0);
+        this.stores = new Stores(stores, TIMEOUT_MS, 0, Stores.SERVICE_REST_MS);
     }
 
     Samples collect() throws InterruptedException {
@@ -103,8 +104,9 @@ final class Collector {
                 boolean isNow = progress.troubles().containsKey(trouble);
                 samples.add(Metric.ARCHIVE_TROUBLE, labels.with("trouble", trouble.word()), isNow);
             }
-            if (progress.tape() != null) {
-                TapeMetrics.add(progress.tape(), labels, samples);
+            TapeProgress tape = TapeProgress.of(progress);
+            if (tape != null) {
+                TapeMetrics.add(tape, labels, samples);
             }
             if (progress.verification() != null) {
                 add(progress.verification(), labels, samples);

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
@@ -51,11 +51,9 @@ record FileState(String path, FileFacts facts) implements Row {
         return isRequested(IndexMark.Kind.STAGE) ? "staging" : hasOnlineBlocks() ? "partial" : "offline";
     }
 
-    /** Of the present contents. A copy that lacks the given sum is none, unless the contents are only there. */
+    /** Returns how many copies of the present contents count. */
     long copies() {
-        return ArchiveRecord.copies(facts).stream()
-                .filter(copy -> hasOfflineBlocks() || !GivenSum.differs(facts.attribute(FileFacts.GIVEN_SUM), copy))
-                .count();
+        return FileStatus.seenByUser(facts).copies().size();
     }
 
     /** Of the present contents; empty if it is not known. */
@@ -71,12 +69,13 @@ record FileState(String path, FileFacts facts) implements Row {
     @Nullable
     FailureMark failure() {
         FailureMark failure = FailureMark.parse(facts.attribute(FailureMark.NAME));
-        boolean holds = switch (failure) {
-            case null -> false;
-            case LOST, TOO_LARGE, STAGE_REFUSED -> hasOfflineBlocks();
-            case PIN_TOO_LARGE -> true;
-            default -> hasOnlineBlocks();
-        };
+        boolean holds =
+                switch (failure) {
+                    case null -> false;
+                    case LOST, TOO_LARGE, STAGE_REFUSED -> hasOfflineBlocks();
+                    case PIN_TOO_LARGE -> true;
+                    default -> hasOnlineBlocks();
+                };
         return holds ? failure : null;
     }
 
@@ -95,12 +94,14 @@ record FileState(String path, FileFacts facts) implements Row {
         if (failure != null) {
             return failure.text();
         }
-        String given = facts.attribute(FileFacts.GIVEN_SUM);
-        boolean wrongSum = given != null && copies() == 0 && facts.attribute(GivenSum.WRONG_MARK) != null
-                || ArchiveRecord.copies(facts).stream().anyMatch(copy -> GivenSum.differs(given, copy));
-        return wrongSum
-                ? (copies() == 0 ? "not archived: " : "") + "its SHA-256 is not that in " + FileFacts.GIVEN_SUM
-                : "";
+        FileStatus status = FileStatus.seenByUser(facts);
+        if (status.isStranded()) {
+            return "only in a store that the volume no longer uses";
+        }
+        if (status.hasWrongSum()) {
+            return (copies() == 0 ? "not archived: " : "") + "its SHA-256 is not that in " + FileFacts.GIVEN_SUM;
+        }
+        return status.hasDamagedCopy() ? "a copy is damaged" : "";
     }
 
     @Override

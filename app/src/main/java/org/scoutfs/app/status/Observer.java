@@ -36,11 +36,11 @@ final class Observer {
     private final Stores stores;
     private final TimedCalls<Optional<VolumeState>> volumes = new TimedCalls<>();
 
-    /** @param restMs between two polls of a bucket, and two looks at what stores lack */
+    /** @param restMs between two polls of what stores lack; 0 for a single poll */
     Observer(Path run, List<String> stores, long restMs) {
         this.run = run;
         this.host = MountReader.withRosters(run, TIMEOUT_MS);
-        this.stores = new Stores(stores, TIMEOUT_MS, restMs);
+        this.stores = new Stores(stores, TIMEOUT_MS, restMs, restMs == 0 ? 0 : Stores.SERVICE_REST_MS);
     }
 
     /** What this host knows itself: for those who look all the time. */

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.BatchOptions;
-import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.app.archive.StoresOrVolume;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  scoutfs tape attach --store /srv/warm /dev/sg4"})
 final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoresOrVolume store = new StoresOrVolume();
 
     @Mixin
     private BatchOptions batches = new BatchOptions();

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.scoutfs.app.archive.JobTerminal;
-import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.app.archive.StoresOrVolume;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -20,7 +20,7 @@ abstract class JobCommand extends CommandWithHelp implements Callable<Integer> {
             + " Ctrl-C stops the work; repeating the command is safe.";
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoresOrVolume store = new StoresOrVolume();
 
     /** A name in {@link JobKinds}. */
     abstract String kind();

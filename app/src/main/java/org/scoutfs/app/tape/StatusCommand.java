@@ -3,7 +3,7 @@ package org.scoutfs.app.tape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.app.archive.StoresOrVolume;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.cli.output.ListingCommand;
@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Show drives, changers, cartridges by barcode, and TapeAlert flags.%n",
-            "With --store: drives, cartridges, queues, jobs and problems of that store, from any host, as its agent has"
-                    + " reported them.%n",
+            "With --store or -p: drives, cartridges, queues, jobs and problems of that store, from any host, as its"
+                    + " agent has reported them.%n",
             "Without it the devices are asked. Nothing moves, but a device clears the flags that it has reported. Name"
                     + " devices if other software uses the rest.%n",
             TapeCommand.EXPERIMENTAL
@@ -31,7 +31,7 @@ final class StatusCommand extends ListingCommand {
     private List<Path> devices = List.of();
 
     @Mixin
-    private StoreOptions stores = new StoreOptions();
+    private StoresOrVolume stores = new StoresOrVolume();
 
     @Override
     protected void list(Output out) throws FsException, IOException {
@@ -43,10 +43,7 @@ final class StatusCommand extends ListingCommand {
             throw mistake("name either devices or --store");
         }
         try (Host host = Host.system()) {
-            List<ArchiveStore> all = stores.open(host);
-            for (ArchiveStore store : all) {
-                StoreOptions.requireTape(store);
-            }
+            List<ArchiveStore> all = stores.openTapes(host);
             for (ArchiveStore store : all) {
                 out.decoration(store == all.getFirst() ? "" : "\n");
                 new StoreRows(

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.TapeProblems;
-import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.TapeProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
@@ -26,6 +24,9 @@ import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.jobs.JobFiles;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.JobRunner;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.cli.output.Columns;
 import org.scoutfs.cli.output.NamedValues;
@@ -49,14 +50,14 @@ final class StoreRows {
     StoreRows(ArchiveStore store, ArchiveProgress progress, long nowSeconds, Output out) {
         this.store = store;
         this.progress = progress;
-        this.tape = Objects.requireNonNull(progress.tape());
+        this.tape = Objects.requireNonNull(TapeProgress.of(progress));
         this.library = tape.library();
         this.now = nowSeconds;
         this.out = out;
     }
 
     void show() throws IOException {
-        out.row(summary(store.tape().settings()));
+        out.row(summary(TapeStores.data(store).settings()));
         List<Problem> reported = Problem.of(List.of(), List.of(new StoreFacts(store.location(), progress, null)), now);
         for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
             out.row(NamedValues.shownAs("%s%s\n         %s\n"
@@ -161,8 +162,8 @@ final class StoreRows {
         Map<String, String> places = places();
         String elsewhere = library == null || !library.problem().isEmpty() ? "unknown" : "absent";
         List<Entry> entries = new ArrayList<>();
-        DeadCopies dead = store.deadCopies();
-        for (CartridgeRecord record : store.tape().cartridges().all()) {
+        DeadCopies dead = TapeStores.deadCopies(store);
+        for (CartridgeRecord record : TapeStores.data(store).cartridges().all()) {
             boolean empty = record.isEmpty() && record.state() == CartridgeRecord.State.OPEN;
             entries.add(new Entry(
                     record.barcode(),
@@ -174,7 +175,7 @@ final class StoreRows {
                     record.verifiedSeconds(),
                     record.problem()));
         }
-        for (String barcode : store.tape().cartridges().damaged()) {
+        for (String barcode : TapeStores.data(store).cartridges().damaged()) {
             entries.add(new Entry(
                     barcode, "suspect", places.getOrDefault(barcode, elsewhere), 0, 0, 0, 0, "its record is damaged"));
         }

@@ -18,6 +18,7 @@ import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.Catalogs;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 

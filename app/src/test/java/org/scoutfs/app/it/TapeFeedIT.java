@@ -26,6 +26,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.host.Host;
@@ -103,9 +104,9 @@ class TapeFeedIT {
         try (ArchiveStore store = ArchiveStore.open(dir.resolve("store"), 1);
                 Libraries libraries = new Libraries(List.of(store), access, host, _ -> {});
                 Mount mount = libraries.of(store).mount("A", () -> false)) {
-            Label label = Label.create(host, store.tape().store(), "A", Label.DEFAULT_BLOCK_BYTES);
+            Label label = Label.create(host, TapeStores.data(store).store(), "A", Label.DEFAULT_BLOCK_BYTES);
             Cartridge.label(mount.drive(), label);
-            store.tape().cartridges().put(CartridgeRecord.of(label));
+            TapeStores.data(store).cartridges().put(CartridgeRecord.of(label));
         }
     }
 

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
-import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.DirectoryStorage;
@@ -22,6 +21,8 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 
@@ -78,8 +79,8 @@ public class TapeStoreStatusTest {
         store = ArchiveStore.open(place, 1);
         for (String barcode : List.of("A1", "A2")) {
             CartridgeRecord record =
-                    CartridgeRecord.of(new Label(store.tape().store(), barcode, 1, 4096, new WallTime(1, 0)));
-            store.tape()
+                    CartridgeRecord.of(new Label(TapeStores.data(store).store(), barcode, 1, 4096, new WallTime(1, 0)));
+            TapeStores.data(store)
                     .cartridges()
                     .put(
                             barcode.equals("A1")
@@ -149,8 +150,8 @@ public class TapeStoreStatusTest {
 
     @Test
     void aLossIsShownBeforeTheAgentReportsIt() throws Exception {
-        CartridgeRecord record = store.tape().cartridges().get("A1");
-        store.tape().cartridges().put(record.atLeast(CartridgeRecord.State.LOST));
+        CartridgeRecord record = TapeStores.data(store).cartridges().get("A1");
+        TapeStores.data(store).cartridges().put(record.atLeast(CartridgeRecord.State.LOST));
 
         assertThat(served(SOUND, 0, () -> InProcess.run("tape", "status", "-s", place.toString()))
                         .out())
@@ -170,10 +171,10 @@ public class TapeStoreStatusTest {
 
     @Test
     void theStatusShowsWhatIsStillNeeded() throws Exception {
-        Label label = store.tape().cartridges().get("A2").label();
-        store.deadCopies()
+        Label label = TapeStores.data(store).cartridges().get("A2").label();
+        TapeStores.deadCopies(store)
                 .putSum(new CartridgeRecord(label, label.place(), 9000, CartridgeRecord.State.OPEN, 0, 0, ""), 500);
-        store.tape()
+        TapeStores.data(store)
                 .cartridges()
                 .put(new CartridgeRecord(label, label.place(), 9070, CartridgeRecord.State.FULL, 0, 0, ""));
 
@@ -199,6 +200,7 @@ public class TapeStoreStatusTest {
         assertThat(InProcess.run("tape", "attach", "-s", place.toString(), "--batch", "1G", "--wait", "2h")
                         .out())
                 .contains("on far", "restart it");
-        assertThat(store.tape().settings()).isEqualTo(new TapeSettings("far", "changer-1").withBatches(1 << 30, 7200));
+        assertThat(TapeStores.data(store).settings())
+                .isEqualTo(new TapeSettings("far", "changer-1").withBatches(1 << 30, 7200));
     }
 }

@@ -3,11 +3,10 @@ package org.scoutfs.archive.agent;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.drives.Libraries;
-import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -19,36 +18,48 @@ import org.scoutfs.host.Host;
  */
 public final class Agent {
     private static final long RETURN_MS = 1000;
+    private static final long NO_STORE_MS = 5000;
+    private static final long SETTINGS_MS = 2000;
 
-    private final List<ArchiveStore> stores;
+    private final AgentStores stores;
     private final AgentOptions options;
     private final Host host;
     private final AgentLog log;
     private final Opener opener;
-    private final TapeAccess tape;
+    private final Devices.Factory devices;
     private final StopSignal signal;
-    private @Nullable Libraries lastLibraries;
+
+    /** Whether a session has begun. Before that a failure ends the agent, and afterwards it is waited out. */
+    private boolean begun;
+
+    private String reported = "";
 
     /** Opens the volume of a path. */
     @FunctionalInterface
     public interface Opener {
         Volume open(String path) throws FsException;
+
+        /** @throws FsException if the agent must not archive this volume into these stores */
+        default void check(Volume volume, List<ArchiveStore> targets) throws FsException {}
+    }
+
+    /** How a session has ended. */
+    enum End {
+        COMPLETE,
+        INCOMPLETE,
+        /** The next session follows at once, on the same mount. */
+        RENEWED
     }
 
     /** @param host gives all threads, time and randomness: on a simulated one the agent repeats exactly */
-    public Agent(List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Opener opener) {
-        this(stores, options, host, log, opener, TapeAccess.ofHost());
-    }
-
-    /** @param tape is used only for tape stores */
     public Agent(
-            List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Opener opener, TapeAccess tape) {
-        this.tape = tape;
-        this.stores = List.copyOf(stores);
+            AgentStores stores, AgentOptions options, Host host, AgentLog log, Opener opener, Devices.Factory devices) {
+        this.stores = stores;
         this.options = options;
         this.host = host;
         this.log = log;
         this.opener = opener;
+        this.devices = devices;
         this.signal = new StopSignal(host.clock());
     }
 
@@ -61,36 +72,22 @@ public final class Agent {
      * Works until {@link #stop}, or with the option once until all is done.
      *
      * @return whether all was done
-     * @throws FsException if the volume cannot be opened at the beginning or is that of another store, or if the work
-     *     cannot start on a mount that is alive
-     * @throws IOException if the settings of a tape store cannot be read at the beginning, if one of its threads has
-     *     died, or with the option once if a store is down
+     * @throws FsException if the volume or all its stores cannot be opened at the beginning, if a named store is that
+     *     of another volume, or if the work cannot start on a mount that is alive
+     * @throws IOException if one of its threads has died, or with the option once if a store is down
      */
     public boolean run() throws FsException, IOException, InterruptedException {
-        boolean complete = session(open());
-        while (!signal.isStopped() && !options.once() && !options.dryRun()) {
+        boolean complete = work(opener.open(options.path()));
+        while (!signal.isStopped() && options.isService()) {
             log.problem(
                     "the mount at " + options.path() + " has ended; waiting until the volume is mounted there again");
             Volume again = waitForReturn();
             if (again != null) {
                 log.info("the mount at " + options.path() + " is back as " + again.ident());
-                complete = session(again);
+                complete = work(again);
             }
         }
         return complete;
-    }
-
-    private Volume open() throws FsException {
-        Volume volume = opener.open(options.path());
-        try {
-            for (ArchiveStore store : stores) {
-                Ownership.requireReader(volume, options.path(), store);
-            }
-            return volume;
-        } catch (FsException e) {
-            volume.close();
-            throw e;
-        }
     }
 
     private @Nullable Volume waitForReturn() throws InterruptedException {
@@ -100,39 +97,108 @@ public final class Agent {
                 return null;
             }
             try {
-                return open();
+                return opener.open(options.path());
             } catch (FsException e) {
-                // not there yet
+                // It is not there yet.
             }
-        }
-    }
-
-    /** Settings are read once: a store that is down when the mount comes back must not end the agent. */
-    private Libraries libraries() throws IOException {
-        lastLibraries = lastLibraries == null ? new Libraries(stores, tape, host, log::info) : lastLibraries.reopened();
-        return lastLibraries;
-    }
-
-    private boolean session(Volume volume) throws FsException, IOException, InterruptedException {
-        try (volume) {
-            return work(volume);
         }
     }
 
     private boolean work(Volume volume) throws FsException, IOException, InterruptedException {
-        try (Libraries libraries = libraries();
-                AgentSession session = new AgentSession(volume, stores, libraries, options, host, log, signal)) {
-            return session.run();
-        } catch (FsException e) {
-            boolean service = !options.once() && !options.dryRun();
-            if (service && !volume.isAlive()) {
-                return false;
+        try (volume) {
+            End end;
+            do {
+                end = session(volume);
+            } while (end == End.RENEWED && !signal.isStopped());
+            return end != End.INCOMPLETE;
+        }
+    }
+
+    private End session(Volume volume) throws FsException, IOException, InterruptedException {
+        StoreSet set;
+        try {
+            set = open(volume);
+        } catch (FsException | IOException e) {
+            if (options.isService() && !volume.isAlive()) {
+                return End.INCOMPLETE;
             }
-            if (service && !signal.isStopped()) {
+            if (!begun) {
+                throw e;
+            }
+            return awaitStores(e);
+        }
+        try (set) {
+            End end = session(volume, set);
+            if (!options.isService()) {
+                set.requireAll();
+            }
+            return end;
+        }
+    }
+
+    private StoreSet open(Volume volume) throws FsException, IOException {
+        StoreSet set = stores.open(volume, options, devices, host, log);
+        if (options.dryRun()) {
+            set.requireAll();
+        }
+        set.requireAny(remark -> {
+            if (options.isService() && !set.all().isEmpty()) {
+                log.problem(remark + "; the files that need it are not released until it is back");
+            }
+        });
+        if (set.all().isEmpty()) {
+            throw StoreSet.noStore(options.path());
+        }
+        opener.check(volume, options.stageOnly() ? List.of() : set.targets(volume));
+        return set;
+    }
+
+    private End awaitStores(Exception why) throws InterruptedException {
+        if (!SessionThreads.reason(why).equals(reported)) {
+            reported = SessionThreads.reason(why);
+            log.problem("the agent has no store to work with, will try again: " + reported);
+        }
+        signal.pause(NO_STORE_MS, signal::isStopped);
+        return End.RENEWED;
+    }
+
+    private End session(Volume volume, StoreSet set) throws FsException, IOException, InterruptedException {
+        SessionThreads threads = new SessionThreads(host, volume, log, signal);
+        ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding);
+        try (AgentSession session = new AgentSession(context, devices, options, threads)) {
+            begun = true;
+            reported = "";
+            if (options.isService()) {
+                watchSettings(volume, set, threads);
+            }
+            boolean complete = session.run();
+            return threads.isRenewed() ? End.RENEWED : complete ? End.COMPLETE : End.INCOMPLETE;
+        } catch (FsException e) {
+            if (options.isService() && !volume.isAlive()) {
+                return End.INCOMPLETE;
+            }
+            if (options.isService() && !signal.isStopped()) {
                 throw e;
             }
             log.problem(Failures.line(e));
-            return false;
+            return End.INCOMPLETE;
+        } catch (IOException e) {
+            threads.requireAlive();
+            if (!begun || !options.isService()) {
+                throw e;
+            }
+            return awaitStores(e);
         }
+    }
+
+    private void watchSettings(Volume volume, StoreSet set, SessionThreads threads) {
+        set.missing().forEach(store -> stores.awaitMissing(store, devices, host, threads));
+        threads.loop("archive-settings", "cannot read the archive settings of the volume", () -> {
+            if (stores.haveChanged(volume)) {
+                log.info("the archive settings of the volume have changed, and hold from now on");
+                threads.renew();
+            }
+            return SETTINGS_MS;
+        });
     }
 }

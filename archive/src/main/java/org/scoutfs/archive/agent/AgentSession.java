@@ -2,241 +2,183 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.ask.AnswerService;
 import org.scoutfs.archive.ask.Answerer;
-import org.scoutfs.archive.copy.Archiver;
-import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.history.HistoryAnswers;
-import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.status.StrandedSearch;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Failures;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * An agent's work on one life of a mount. The caller of {@link #run} archives; {@code archive-release} releases;
- * {@link RecallWork} stages; {@code archive-catalog} keeps names and attributes; {@code archive-status} reports;
- * {@code archive-copy} threads, fixed in number, copy contents.
+ * An agent's work on one mount with one set of stores. It puts the parts together and starts their tasks:
+ * {@link StoreTasks} and {@code archive-status} for each store, {@link RecallWork} and {@link ReleaseWork} for all.
  */
 final class AgentSession implements AutoCloseable {
-    private static final long SUMMARY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SUMMARY_MS = 60_000;
     private static final long STATUS_MS = 10_000;
 
     /** Between two polls for files that users want released. */
     private static final long REQUESTS_MS = 1000;
 
+    /** Between two checks whether stores make progress. */
+    private static final long HEALTH_MS = 1000;
+
+    private static final long STRANDED_MS = 2000;
     private static final long END_MS = 10_000;
 
-    /** How long a state of the catalog waits for the archiver. */
-    private static final long FLUSH_MS = 10_000;
-
-    /** After a stop: how long files are still copied, and how long the last state may take. systemd waits 90 s. */
-    private static final long LAST_COPIES_NANOS = TimeUnit.SECONDS.toNanos(3);
-
+    /** After a stop: how long the last state may take. systemd waits 90 s. */
     private static final long LAST_STATE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** All mounts commit every ten seconds. One that has died holds the index up until it is fenced. */
-    private static final long INDEX_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** After a stop: for how long one of several stores may make no progress. */
+    private static final long LAST_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final ArchiveContext context;
     private final Volume volume;
+    private final StoreSet stores;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
     private final SessionThreads threads;
-    private final Workers copies;
+    private final Devices devices;
     private final RecallWork recalls;
-    private final TapeWork tape;
+    private final ReleaseWork releases;
+    private final StoreSteps steps;
+    private final StrandedSearch stranded;
 
-    /** Also if the tape drives are on another host: the agent there has to release, and to serve the queue. */
+    /** Also if the drives are on another host: the agent there has to release, and to serve the requests. */
     private final boolean stageOnly;
 
-    private final List<ArchiveStore> stores;
+    /** Of the stores that this agent may archive into, by their ids. */
+    private final List<StoreTasks> tasks = new ArrayList<>();
 
-    /** Of the stores that this agent may archive into, by their ids: the agent with the first one releases, too. */
-    private final List<StoreWork> works = new ArrayList<>();
+    private final Map<ArchiveStore, StoreReport> reports = new LinkedHashMap<>();
 
-    private final List<CatalogWork> catalogs = new ArrayList<>();
-    private final List<StoreReport> reports = new ArrayList<>();
-    private final ReleaseWork releases;
+    /** The sum of the terms of all stores when this agent last released. */
+    private long releasedTerms;
 
-    /** How often the catalog has asked for a pass that completes the packs, and up to which such passes are done. */
-    private final AtomicLong flushesAsked = new AtomicLong();
+    private String lastSummary;
 
-    private volatile long flushesDone;
-    private volatile BooleanSupplier copiesStop;
-
-    AgentSession(
-            Volume volume,
-            List<ArchiveStore> stores,
-            Libraries libraries,
-            AgentOptions options,
-            Host host,
-            AgentLog log,
-            StopSignal signal)
-            throws FsException {
-        this.volume = volume;
+    AgentSession(ArchiveContext context, Devices.Factory factory, AgentOptions options, SessionThreads threads)
+            throws FsException, IOException {
+        this.context = context;
+        this.volume = context.volume();
+        this.stores = context.stores();
         this.options = options;
-        this.clock = host.clock();
-        this.log = log;
-        this.threads = new SessionThreads(host, log, signal);
-        this.copiesStop = threads::isEnding;
+        this.clock = context.clock();
+        this.log = context.log();
+        this.threads = threads;
+        this.steps = new StoreSteps(stores, threads);
+        this.lastSummary = log.summary();
+        this.stranded = new StrandedSearch(context);
+        Staging staging = new Staging(context);
+        this.devices = factory.open(staging, options, threads);
         boolean made = false;
         try {
-            this.copies = threads.workers("archive-copy", options.copies());
-            this.stores = stores;
-            Staging staging = new Staging(volume, new Sources(volume, stores, false), clock, log, threads::isEnding);
-            List<ArchiveStore> own = stores.stream()
-                    .filter(store -> Ownership.isOwner(volume, store))
-                    .sorted(Comparator.comparingLong(ArchiveStore::id))
-                    .toList();
-            this.tape = new TapeWork(staging, stores, libraries, options, threads);
-            this.stageOnly = options.stageOnly() || drivesAreElsewhere(own, libraries);
-            for (ArchiveStore store : own) {
-                if (stageOnly) {
-                    reports.add(new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
-                } else {
-                    add(store, staging, libraries, host);
-                }
+            List<ArchiveStore> targets = stores.targets(volume);
+            this.stageOnly = options.stageOnly() || devices.areElsewhere(targets);
+            for (ArchiveStore store : targets) {
+                add(staging, store);
             }
-            this.recalls = new RecallWork(
-                    staging, own, () -> !works.isEmpty() && works.getFirst().isHeld(), tape, options, threads);
-            Releaser releaser =
-                    new Releaser(volume, own, recalls::isStaging, clock, log, threads::isEnding, options.dryRun());
-            this.releases = new ReleaseWork(volume, own, releaser, options, clock, log, threads::isEnding);
+            this.recalls = new RecallWork(staging, targets, this::isLeader, devices, options, threads);
+            this.releases =
+                    new ReleaseWork(context, new Releaser(context, recalls::isStaging, options.dryRun()), options);
             made = true;
         } finally {
             if (!made) {
                 threads.endWorkers();
+                devices.close();
             }
         }
     }
 
-    private boolean drivesAreElsewhere(List<ArchiveStore> own, Libraries libraries) throws FsException {
-        for (ArchiveStore store : own) {
-            String other = libraries.otherHost(store);
-            if (other != null) {
-                String where = "the tape drives of " + store.location() + " are on the host " + other + ", not on "
-                        + libraries.hostName();
-                if (options.once() || own.stream().anyMatch(libraries::has)) {
-                    throw new FsException(
-                            Errno.EINVAL,
-                            where + ": one host archives into all tape stores; 'scoutfs tape attach' moves a store");
-                }
-                log.info(where + ": this agent only stages, and asks the agent there for what is on tape");
-                return true;
+    private void add(Staging staging, ArchiveStore store) {
+        if (stageOnly) {
+            reports.put(store, new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
+            return;
+        }
+        StoreTasks own = new StoreTasks(staging, store, devices, options, threads);
+        tasks.stream().filter(other -> devices.areShared(other.store(), store)).forEach(other -> own.work()
+                .sharesDrivesWith(other.work()));
+        tasks.add(own);
+        StoreReport.Lines more = () -> own.catalog().status()
+                + devices.status(store)
+                + (stores.isRetiring(store) ? AgentStatuses.RETIRING + " true\n" : "");
+        reports.put(store, new StoreReport(volume.ident(), store, own.work(), more, options, clock, log));
+    }
+
+    /** The agent with the lock of the first store that answers also releases, and serves the requests of users. */
+    private boolean isLeader() {
+        for (StoreTasks store : tasks) {
+            if (store.isHeld() || !stores.isDown(store.store())) {
+                return store.isHeld();
             }
         }
         return false;
     }
 
-    private void add(ArchiveStore store, Staging staging, Libraries libraries, Host host) {
-        History history = new History(volume, store, host);
-        CopyOptions copying = new CopyOptions(options.settleSeconds(), options.once(), options.copies());
-        Archiver archiver = new Archiver(
-                volume, store, history, staging, copying, copies, clock, log, () -> copiesStop.getAsBoolean());
-        StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
-        CatalogWork catalog = new CatalogWork(volume, work, host, log);
-        if (store.isTape()) {
-            tape.add(work, catalog, host);
-        }
-        works.stream()
-                .filter(other -> libraries.areShared(other.store(), store))
-                .forEach(work::sharesDrivesWith);
-        works.add(work);
-        catalogs.add(catalog);
-        reports.add(new StoreReport(
-                volume.ident(), store, work, () -> catalog.status() + tape.status(store), options, clock, log));
-    }
-
     /**
-     * Works until the agent stops or the mount has gone.
+     * Works until the session ends.
      *
      * @return whether all was done; only with the option once
      */
     boolean run() throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
-            for (StoreWork work : works) {
-                work.archiver().show();
+            for (StoreTasks store : tasks) {
+                store.work().archiver().show();
             }
-            if (!works.isEmpty()) {
+            if (!tasks.isEmpty()) {
                 releases.release(true);
             }
             return true;
         }
-        reports.forEach(StoreReport::keepPrivate);
         boolean lostStore = reportLostStores();
-        tape.start();
+        devices.start();
         if (options.once()) {
             return once() && !lostStore;
         }
-        String locations = stores.stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
-        log.info((works.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
-                .formatted(volume.ident(), options.path(), locations));
-        recalls.start();
-        threads.start("archive-status", this::report);
-        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(volume, stores, clock));
-        answerers.add(new Explainer(
-                volume,
-                stores.stream()
-                        .filter(store -> Ownership.isOwner(volume, store))
-                        .toList(),
-                store -> works.stream().anyMatch(work -> work.store().id() == store.id() && work.isFailing()),
-                options.defaults(),
-                clock,
-                log));
-        answerUsers(answerers);
-        if (!works.isEmpty()) {
-            threads.start("archive-release", this::release);
-            if (options.catalogMs() > 0) {
-                threads.start("archive-catalog", this::keepCatalogs);
-            }
+        start();
+        while (!threads.isEnding()) {
+            // Only a caller that polls can see that a store makes no progress.
+            stores.all().forEach(stores::whyDown);
+            threads.pause(HEALTH_MS);
         }
-        archive();
         threads.requireAlive();
-        if (threads.isOrderly()) {
-            saveLastState();
+        if (!threads.isOrderly()) {
+            return false;
         }
-        reports.forEach(StoreReport::save);
-        log.info("stopped: " + log.summary());
+        saveLastStates();
+        withEachReport(StoreReport::save);
+        if (!threads.isRenewed()) {
+            log.info("stopped: " + log.summary());
+        }
         return true;
     }
 
-    private void answerUsers(List<Answerer> answerers) {
-        AgentMailbox mailbox = volume.mailbox();
-        if (mailbox != null) {
-            AnswerService service = new AnswerService(mailbox, answerers, clock, log::problem);
-            threads.start("archive-ask", () -> {
-                try (Workers workers = threads.workers("archive-answer", AnswerService.THREADS)) {
-                    service.serve(workers, threads::isEnding);
-                }
-            });
-        }
-    }
-
-    /** @return whether this agent was to archive, and its volume has no store any more */
+    /** Returns whether this agent was to archive, and its volume has no store any more. */
     private boolean reportLostStores() throws FsException {
         boolean lost = false;
-        for (ArchiveStore store : works.isEmpty() && !stageOnly ? stores : List.<ArchiveStore>of()) {
+        for (ArchiveStore store : tasks.isEmpty() && !stageOnly ? stores.all() : List.<ArchiveStore>of()) {
             if (FormerOwners.is(volume, store)) {
                 log.problem(FormerOwners.text(options.path(), store));
                 lost = true;
@@ -245,268 +187,169 @@ final class AgentSession implements AutoCloseable {
         return lost;
     }
 
-    private void archive() throws FsException, InterruptedException {
-        String lastSummary = log.summary();
-        long nextSummaryNanos = clock.nanoTime();
-        while (!threads.isEnding()) {
-            long asked = flushesAsked.get();
-            for (StoreWork work : works) {
-                try {
-                    work.tryPass(asked != flushesDone);
-                } catch (FsException e) {
-                    if (!volume.isAlive()) {
-                        throw e;
-                    }
-                    log.problem(Failures.line(e));
-                    work.failed(new IOException("the volume fails: " + Failures.line(e), e));
-                }
-            }
-            flushesDone = asked;
-            threads.wake();
-            if (clock.nanoTime() - nextSummaryNanos >= 0) {
-                nextSummaryNanos = clock.nanoTime() + SUMMARY_NANOS;
-                if (!log.summary().equals(lastSummary)) {
-                    lastSummary = log.summary();
-                    log.info(lastSummary);
-                }
-            }
-            boolean behind = works.stream().anyMatch(work -> work.archiver().isBehind() && !work.isFailing());
-            threads.pause(behind ? 0 : options.intervalMs(), () -> flushesAsked.get() != asked);
+    private void start() {
+        String locations = stores.all().stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
+        log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
+                .formatted(volume.ident(), options.path(), locations));
+        recalls.start();
+        answerUsers();
+        // A pass may take hours, or fail again and again. Status and metrics need the present state meanwhile, too.
+        reports.forEach(
+                (store, report) -> threads.loop("archive-status", "cannot report to " + store.location(), () -> {
+                    // The store may have been mounted, or opened to others, since the start.
+                    report.keepPrivate();
+                    report.save();
+                    return STATUS_MS;
+                }));
+        tasks.forEach(store -> store.start(tasks));
+        if (!tasks.isEmpty()) {
+            threads.loop("archive-release", "nothing is released", this::release);
+            threads.loop(
+                    "archive-stranded",
+                    "cannot search for files without a copy",
+                    () -> isLeader() && stranded.step() ? 0 : STRANDED_MS);
         }
+        threads.loop("archive-summary", "cannot sum up", () -> {
+            if (!log.summary().equals(lastSummary)) {
+                lastSummary = log.summary();
+                log.info(lastSummary);
+            }
+            return SUMMARY_MS;
+        });
     }
 
-    private void release() throws InterruptedException {
-        // the first pass shows whether this agent is the one
-        threads.pause(Long.MAX_VALUE, works.getFirst()::isHeld);
-        long term = 0;
-        while (!threads.isEnding()) {
-            StoreWork first = works.getFirst();
-            if (!first.isHeld() || term != first.term()) {
-                releases.standBy();
-                term = first.term();
-            }
-            // a volume that takes no marks must still get room
-            boolean working = first.isHeld();
-            if (working) {
-                boolean reviewed = attempt(releases::review);
-                working = attempt(() -> releases.release(false)) && reviewed;
-            }
-            long pauseMs = Math.max(options.intervalMs(), options.pollMs());
-            long requestsMs = Math.clamp(REQUESTS_MS, options.pollMs(), pauseMs);
-            threads.pause(!working ? pauseMs : releases.isBehind() ? 0 : requestsMs);
+    private void answerUsers() {
+        AgentMailbox mailbox = volume.mailbox();
+        if (mailbox == null) {
+            return;
         }
+        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(volume, stores));
+        answerers.add(new Explainer(
+                context,
+                store -> tasks.stream()
+                        .anyMatch(own ->
+                                own.store().id() == store.id() && own.work().isFailing()),
+                options.defaults(stores.settings())));
+        AnswerService service = new AnswerService(mailbox, answerers, clock, log::problem);
+        threads.start("archive-ask", () -> {
+            try (Workers workers = threads.workers("archive-answer", AnswerService.THREADS)) {
+                service.serve(workers, threads::isEnding);
+            }
+        });
     }
 
-    @FunctionalInterface
-    private interface ReleaseStep {
-        void run() throws FsException, IOException;
-    }
-
-    /** @return whether it has worked */
-    private boolean attempt(ReleaseStep step) {
+    private long release() throws FsException, IOException, InterruptedException {
+        long pauseMs = Math.max(options.intervalMs(), options.pollMs());
+        long terms = tasks.stream().mapToLong(store -> store.work().term()).sum();
+        if (!isLeader() || terms != releasedTerms) {
+            releases.standBy();
+            releasedTerms = terms;
+        }
+        if (!isLeader()) {
+            threads.pause(pauseMs, this::isLeader);
+            return 0;
+        }
         try {
-            step.run();
-            return true;
-        } catch (IOException e) {
-            log.problem("nothing is released, since a store does not answer: " + Reason.of(e));
+            releases.review();
         } catch (FsException e) {
-            if (volume.isAlive()) {
-                log.problem(Failures.line(e));
-            }
+            // A volume that takes no marks must still get room.
+            releases.release(false);
+            throw e;
         }
-        return false;
+        releases.release(false);
+        return releases.isBehind() ? 0 : Math.clamp(REQUESTS_MS, options.pollMs(), pauseMs);
     }
 
-    private void keepCatalogs() throws InterruptedException {
-        threads.pause(options.catalogMs(), () -> works.stream().allMatch(StoreWork::isHeld));
-        while (!threads.isEnding()) {
-            for (CatalogWork catalog : catalogs) {
-                catalog.turn(this::awaitFlush, threads::isEnding);
-                if (!threads.isEnding()) {
-                    catalog.merge();
-                }
-            }
-            threads.pause(options.catalogMs());
-        }
-    }
-
-    private void awaitFlush() throws InterruptedException {
-        long asked = flushesAsked.incrementAndGet();
-        threads.wake();
-        threads.pause(FLUSH_MS, () -> flushesDone >= asked);
-    }
-
-    /** An orderly stop: the packs are completed, and the catalog gets what the volume has now. */
-    private void saveLastState() throws FsException, InterruptedException {
-        if (works.stream().noneMatch(StoreWork::isHeld)) {
+    /** An orderly end: the packs are completed, and then the catalogs get what the volume has now. */
+    private void saveLastStates() throws FsException, InterruptedException {
+        List<StoreTasks> held = tasks.stream().filter(StoreTasks::isHeld).toList();
+        if (held.isEmpty()) {
             return;
         }
         long start = clock.nanoTime();
         BooleanSupplier late = () -> clock.nanoTime() - start >= LAST_STATE_NANOS;
-        while (tape.isWriting() && clock.nanoTime() - start < LAST_STATE_NANOS / 2) {
+        while (devices.isWriting() && clock.nanoTime() - start < LAST_STATE_NANOS / 2) {
             clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
         }
         volume.sync();
-        for (int i = 0; i < works.size(); i++) {
-            StoreWork work = works.get(i);
-            CatalogWork catalog = catalogs.get(i);
-            if (!work.isHeld()) {
-                continue;
-            }
-            long copiesStart = clock.nanoTime();
-            copiesStop = () -> clock.nanoTime() - copiesStart >= LAST_COPIES_NANOS;
-            try {
-                // a store that is down would hold the stop up for minutes
-                boolean current = !work.isFailing();
-                if (current) {
-                    work.archiver().pass(true);
-                    while (catalog.isTurning() && !late.getAsBoolean()) {
-                        clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
-                    }
-                    current = options.catalogMs() == 0
-                            || !catalog.isTurning()
-                                    && catalog.turn(() -> work.archiver().pass(true), late);
-                    work.history().confirmPosition(true);
-                }
-                if (!current) {
-                    log.problem("the catalog in " + work.store().location()
-                            + " may lack the last changes; the next agent adds them");
-                }
-            } catch (IOException e) {
-                log.problem("the store " + work.store().location() + " lacks the last changes: " + Reason.of(e));
+        // A store that is down would hold the stop up for minutes.
+        List<StoreTasks> working = new ArrayList<>(held);
+        working.removeIf(store -> !store.isWorking());
+        Map<StoreTasks, IOException> down =
+                new LinkedHashMap<>(steps.run(working, StoreTasks::store, LAST_HANG_NANOS, late, store -> {
+                            store.lastPass();
+                            return true;
+                        })
+                        .down());
+        working.removeAll(down.keySet());
+        StoreSteps.Outcome<StoreTasks> states =
+                steps.run(working, StoreTasks::store, LAST_HANG_NANOS, late, store -> store.lastState(late));
+        down.putAll(states.down());
+        for (StoreTasks store : held) {
+            IOException why = down.get(store);
+            if (why != null) {
+                log.problem("the store " + store.store().location() + " lacks the last changes: " + Reason.of(why));
+            } else if (!working.contains(store) || states.incomplete().contains(store)) {
+                log.problem("the catalog in " + store.store().location()
+                        + " may lack the last changes; the next agent adds them");
             }
         }
-        tape.saveCatalogs(late);
+        devices.saveCatalogs(late);
     }
 
     private boolean once() throws FsException, IOException, InterruptedException {
-        boolean archived = works.isEmpty() || archiveOnce();
+        withEachReport(StoreReport::keepPrivate);
+        SingleRun run = new SingleRun(context, options, threads, devices, tasks);
+        boolean archived;
+        try {
+            archived = tasks.isEmpty() || run.archive(releases);
+        } catch (IOException e) {
+            withEachReport(StoreReport::save);
+            throw e;
+        }
+        while (!tasks.isEmpty() && !threads.isEnding() && stranded.step()) {
+            // Each step searches a batch of files.
+        }
         boolean staged = recalls.once();
-        archived &= catalogsToTape();
+        archived &= run.saveStatesOnDevices();
         threads.requireAlive();
-        reports.forEach(StoreReport::save);
+        withEachReport(StoreReport::save);
         log.info(log.summary());
         return archived && staged && !threads.isEnding();
     }
 
-    /** With the records of all stores, and what was released and staged: else the next run would move tape for that. */
-    private boolean catalogsToTape() throws FsException, InterruptedException {
-        boolean complete = true;
-        for (int i = 0; i < works.size() && options.catalogMs() > 0; i++) {
-            if (works.get(i).store().isTape()) {
-                volume.sync();
-                complete &= catalogs.get(i).turn(() -> {}, threads::isEnding);
-            }
-        }
-        return tape.awaitCatalogs() && complete;
+    private void withEachReport(Consumer<StoreReport> step) throws FsException, InterruptedException {
+        StoreSteps.Outcome<ArchiveStore> _ =
+                steps.run(List.copyOf(reports.keySet()), store -> store, LAST_HANG_NANOS, () -> false, store -> {
+                    step.accept(Objects.requireNonNull(reports.get(store)));
+                    return true;
+                });
     }
 
-    private boolean archiveOnce() throws FsException, IOException, InterruptedException {
-        boolean complete = archiveIntoAll();
-        if (releases.needsReview()) {
-            complete &= awaitIndex(works.getFirst().history());
-        }
-        if (releases.review()) {
-            // rules have changed, or files were moved to others
-            complete &= archiveIntoAll() && awaitIndex(works.getFirst().history());
-            releases.review();
-        }
-        releases.release(true);
-        return complete;
-    }
-
-    /** A store that is down does not keep the others from their files. */
-    private boolean archiveIntoAll() throws FsException, IOException, InterruptedException {
-        boolean complete = true;
-        IOException down = null;
-        for (int i = 0; i < works.size(); i++) {
-            StoreWork work = works.get(i);
-            try {
-                complete &= archiveOnce(work, catalogs.get(i));
-            } catch (IOException e) {
-                work.failed(e);
-                if (down != null) {
-                    log.problem(Reason.of(down));
-                }
-                down = e;
-            }
-        }
-        if (down != null) {
-            reports.forEach(StoreReport::save);
-            throw down;
-        }
-        return complete;
-    }
-
-    private boolean archiveOnce(StoreWork work, CatalogWork catalog)
-            throws FsException, IOException, InterruptedException {
-        if (!work.become()) {
-            ArchiveStore locked = work.lockedStore();
-            String shared = locked.id() == work.store().id()
-                    ? ""
-                    : ", which shares its drives with " + work.store().location();
-            throw new IOException(
-                    "another agent archives into " + locked.location() + shared + "; stop it, or use --stage-only");
-        }
-        boolean complete = awaitIndex(work.history());
-        if (work.store().isTape() && options.catalogMs() > 0) {
-            // so that there is a state for each cartridge that fills up in this run
-            catalog.turn(() -> {}, threads::isEnding);
-        }
-        long[] left = {work.pass(true)};
-        if (options.catalogMs() > 0) {
-            complete &= catalog.turn(() -> left[0] = work.pass(true), threads::isEnding);
-            catalog.merge();
-        }
-        work.history().confirmPosition(true);
-        return complete && left[0] == 0;
-    }
-
-    /**
-     * The index ends before the oldest open transaction of any mount. Beginning the history has opened a transaction of
-     * this mount that is later than all that was committed before; a new token shows its seq.
-     *
-     * @return whether the index now lists all that was committed when the agent began
-     */
-    private boolean awaitIndex(History history) throws FsException, IOException, InterruptedException {
-        history.confirm();
-        long seq = volume.changeSeq(Volume.ROOT);
-        long start = clock.nanoTime();
-        while (Long.compareUnsigned(volume.stableSeq(), seq) < 0 && !threads.isEnding()) {
-            if (clock.nanoTime() - start >= INDEX_NANOS) {
-                log.problem("another mount has not committed for two minutes, so later changes cannot be found: see"
-                        + " 'scoutfs status'");
-                return false;
-            }
-            threads.pause(options.pollMs());
-        }
-        return true;
-    }
-
-    /** A pass may take hours, or fail again and again: status and metrics need the present state meanwhile, too. */
-    private void report() throws InterruptedException {
-        while (!threads.isEnding()) {
-            for (StoreReport report : reports) {
-                report.save();
-                // the store may have been mounted, or opened to others, since the start
-                report.keepPrivate();
-            }
-            threads.pause(STATUS_MS);
-        }
-    }
-
+    /** Another agent may take over at once, but for a store that hangs. */
     @Override
     public void close() {
         threads.end();
-        copiesStop = () -> true;
-        copies.shutdown();
+        tasks.forEach(StoreTasks::stop);
         recalls.close();
         try {
             threads.join(END_MS);
+            long start = clock.nanoTime();
+            StoreSteps.Outcome<StoreTasks> _ = steps.run(
+                    tasks,
+                    StoreTasks::store,
+                    LAST_HANG_NANOS,
+                    () -> clock.nanoTime() - start >= LAST_HANG_NANOS,
+                    store -> {
+                        store.close();
+                        return true;
+                    });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (FsException e) {
+            throw new IllegalStateException("giving up a lock does not use the volume", e);
+        } finally {
+            devices.close();
         }
-        catalogs.forEach(CatalogWork::close);
-        works.forEach(StoreWork::close);
     }
 }

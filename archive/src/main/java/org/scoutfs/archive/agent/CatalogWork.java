@@ -11,26 +11,25 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.BusyNames;
-import org.scoutfs.archive.copy.TapeCatalog;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
  * Keeps the catalog in one store up to date while this agent is the one that archives into it: then the volume can be
- * made anew from the store. Threads take turns; a merge runs beside them.
+ * made anew from the store. Threads take turns. A merge runs beside them, on a thread of its own.
  */
 final class CatalogWork implements AutoCloseable {
     private static final long REBUILD_POLL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final String TASK = "catalog";
 
     private final Volume volume;
     private final StoreWork work;
@@ -49,8 +48,7 @@ final class CatalogWork implements AutoCloseable {
     private BooleanSupplier stop = () -> false;
     private UnsavedFiles unsaved;
 
-    /** Of a tape store. */
-    private volatile @Nullable TapeCatalog onTape;
+    private final StateListener listener;
 
     /** Whether the next state has to be complete, and need no earlier segment. */
     private volatile boolean rebuild;
@@ -65,12 +63,14 @@ final class CatalogWork implements AutoCloseable {
         void run() throws FsException, IOException, InterruptedException;
     }
 
-    CatalogWork(Volume volume, StoreWork work, Host host, AgentLog log) {
-        this.volume = volume;
+    CatalogWork(ArchiveContext context, StoreWork work, StateListener listener) {
+        Host host = context.stores().host();
+        this.volume = context.volume();
+        this.listener = listener;
         this.work = work;
         this.store = work.store();
         this.clock = host.clock();
-        this.log = log;
+        this.log = context.log();
         this.catalog = new Catalog(store.storage(), clock, host.random()::nextLong);
         this.busyNames = work.archiver().busyNames(() -> stop.getAsBoolean());
         this.unsaved = new UnsavedFiles(store, busyNames);
@@ -79,13 +79,7 @@ final class CatalogWork implements AutoCloseable {
 
     /** Lines of a name and a value: when the latest state was, and what the catalog has cost. Any thread. */
     String status() {
-        TapeCatalog tape = onTape;
-        return tape == null ? status : status + tape.status();
-    }
-
-    /** Before the first turn. */
-    void copyTo(TapeCatalog tape) {
-        onTape = tape;
+        return status + listener.status();
     }
 
     /**
@@ -108,7 +102,7 @@ final class CatalogWork implements AutoCloseable {
             boolean current = update(flush);
             if (current) {
                 lastProblem = "";
-                log.troubles().over(ArchiveTrouble.STORE, ~store.id());
+                log.troubles().storeWorks(store.id(), TASK);
             }
             return current;
         } catch (IOException | FsException e) {
@@ -120,11 +114,6 @@ final class CatalogWork implements AutoCloseable {
         } finally {
             turning.unlock();
         }
-    }
-
-    /** Whether a turn is under way. Any thread. */
-    boolean isTurning() {
-        return turning.isLocked();
     }
 
     /** Merges segments if the latest state has gathered many. May take long; turns go on meanwhile. */
@@ -141,11 +130,11 @@ final class CatalogWork implements AutoCloseable {
     }
 
     private void failed(Exception e) {
-        String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
+        String why = SessionThreads.reason(e);
         if (!volume.isAlive()) {
             return;
         }
-        log.troubles().storeFails(~store.id(), "its catalog of names is not up to date: " + why);
+        log.troubles().storeFails(store.id(), TASK, "its catalog of names is not up to date: " + why);
         if (!why.equals(lastProblem)) {
             lastProblem = why;
             log.problem("the catalog of names in " + store.location() + " is not up to date, will try again: " + why);
@@ -166,14 +155,13 @@ final class CatalogWork implements AutoCloseable {
             kept.startAt(Integer.MAX_VALUE);
         }
         unsaved = new UnsavedFiles(store, busyNames);
-        TapeCatalog tape = onTape;
-        long records = tape == null ? 0 : tape.records();
+        long records = listener.records();
         CatalogKeeper.Read read = kept.read();
         if (!unsaved.changed().isEmpty()) {
             // so that the state has the contents of as many of its files as can be had at once
             work.archiver().hint(unsaved.changed());
             flush.run();
-            records = tape == null ? 0 : tape.records();
+            records = listener.records();
             read = kept.read();
         }
         if (read == CatalogKeeper.Read.CHANGED) {
@@ -191,8 +179,8 @@ final class CatalogWork implements AutoCloseable {
         if (latest != null && status.isEmpty()) {
             status = status(latest, kept.costs());
         }
-        if (tape != null && read != CatalogKeeper.Read.INCOMPLETE) {
-            tape.latestIs(latest, records);
+        if (read != CatalogKeeper.Read.INCOMPLETE) {
+            listener.latestIs(latest, records);
         }
         return read != CatalogKeeper.Read.INCOMPLETE;
     }

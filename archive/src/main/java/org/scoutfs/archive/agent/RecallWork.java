@@ -8,89 +8,94 @@ import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
-import org.scoutfs.archive.stage.StageQueue;
-import org.scoutfs.archive.stage.Stager;
+import org.scoutfs.archive.stage.ProgramRecalls;
+import org.scoutfs.archive.stage.RecallQueue;
+import org.scoutfs.archive.stage.RequestedRecalls;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * A session's staging. {@code archive-wait} polls for programs that wait, and {@code archive-stage} threads serve them;
- * {@code archive-queue} follows the requests of users, and {@code archive-request} threads serve those.
+ * A session's staging. {@code archive-wait} polls for programs that wait, {@code archive-queue} follows the requests of
+ * users, and the {@code archive-stage} threads do the work of the {@link RecallQueue}.
  */
 final class RecallWork implements AutoCloseable {
     /** While a program waits, polls are at least so many times closer. */
     private static final int BUSY = 10;
 
     private static final long QUEUE_MS = 1000;
-    private static final long FAILED_MS = 10_000;
+    private static final String REQUESTS_FAIL = "cannot serve the stage requests of users";
 
     /** Between two questions whether another agent has the lock. Requests to buckets are billed. */
     private static final long BUCKET_LOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long DIRECTORY_LOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Volume volume;
+    private final StoreSet stores;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
     private final SessionThreads threads;
     private final Workers stages;
-    private final Workers requests;
-    private final Stager stager;
-    private final StageQueue queue;
-    private final TapeWork tape;
-    private final List<ArchiveStore> own;
-    private final BooleanSupplier holdsLock;
+    private final ProgramRecalls programs;
+    private final RequestedRecalls requests;
+    private final Devices devices;
+    private final List<ArchiveStore> targets;
+    private final BooleanSupplier leads;
 
-    /** What the thread of the queue has last found out about the lock, and until when that is believed. */
+    /** What the thread of the requests has last found out about the lock, and until when that is believed. */
     private boolean lockedByOther;
 
     private long lockKnownUntilNanos;
 
+    /** What the thread of the programs remembers from one poll to the next. */
+    private long pauseMs;
+
+    private long turns;
+
     /**
-     * @param own the stores of this volume, by their ids
-     * @param holdsLock whether this agent archives into the first of them
+     * @param targets the stores that this volume archives into, by their ids
+     * @param leads whether this agent is the one that releases
      */
     RecallWork(
             Staging staging,
-            List<ArchiveStore> own,
-            BooleanSupplier holdsLock,
-            TapeWork tape,
+            List<ArchiveStore> targets,
+            BooleanSupplier leads,
+            Devices devices,
             AgentOptions options,
             SessionThreads threads) {
-        this.tape = tape;
-        this.volume = staging.volume();
+        this.stores = staging.stores();
+        this.devices = devices;
         this.clock = staging.clock();
         this.log = staging.log();
         this.options = options;
         this.threads = threads;
-        this.own = own;
-        this.holdsLock = holdsLock;
+        this.targets = targets;
+        this.leads = leads;
         this.lockKnownUntilNanos = clock.nanoTime();
-        int requestThreads = Math.max(1, options.stages() / 2);
-        this.stages = threads.workers("archive-stage", options.stages());
-        this.requests = threads.workers("archive-request", requestThreads);
-        this.stager = new Stager(staging, stages, options.recalls());
-        this.queue = new StageQueue(staging, stager, requests, requestThreads, this::servesQueue, tape.order());
+        this.pauseMs = options.pollMs();
+        RecallQueue.Places places = new RecallQueue.Places(options.stages(), Math.max(1, options.stages() / 2));
+        this.stages = threads.workers("archive-stage", places.threads(stores));
+        RecallQueue queue = new RecallQueue(staging, stages, places, devices.lane());
+        this.programs = new ProgramRecalls(queue, options.recalls());
+        this.requests = new RequestedRecalls(queue, this::servesRequests);
     }
 
     /** Whether a file is being staged just now, for a program or a request. */
     boolean isStaging(long ino) {
-        return stager.isStaging(ino);
+        return programs.isStaging(ino);
     }
 
     /** Serves until the session ends. */
     void start() {
-        threads.start("archive-wait", this::serveWaiting);
-        threads.start("archive-queue", this::serveQueue);
+        threads.loop("archive-wait", "cannot ask which programs wait", this::servePrograms);
+        threads.loop("archive-queue", REQUESTS_FAIL, () -> requests.round() ? 0 : Math.max(QUEUE_MS, options.pollMs()));
     }
 
-    /** Serves the queue, and programs until none waits. @return whether all that was asked for is staged */
+    /** Serves the requests, and programs until none waits. Returns whether all that was asked for is staged. */
     boolean once() throws FsException, InterruptedException {
         AtomicBoolean drained = new AtomicBoolean();
         AtomicBoolean complete = new AtomicBoolean();
@@ -99,10 +104,10 @@ final class RecallWork implements AutoCloseable {
             complete.set(drain());
             drained.set(true);
             threads.wake();
-            // programs that wait for tape are served through the queue
-            while (tape.hasDrives() && !threads.isEnding()) {
+            // Programs that wait for a medium are served through requests.
+            while (stores.all().stream().anyMatch(devices::has) && !threads.isEnding()) {
                 threads.pause(QUEUE_MS);
-                if (!drain() && tape.order().size() > 0) {
+                if (!drain() && devices.hasRecalls()) {
                     log.count(AgentCount.STAGES_PUT_OFF, 1);
                 }
             }
@@ -112,7 +117,7 @@ final class RecallWork implements AutoCloseable {
             if (over && log.get(AgentCount.STAGES_PUT_OFF) != putOff) {
                 return false;
             }
-            if (stager.serve() == 0 && stager.isIdle() && over) {
+            if (programs.serve() == 0 && programs.isIdle() && over) {
                 break;
             }
             threads.pause(options.pollMs(), () -> drained.get() != over);
@@ -121,80 +126,50 @@ final class RecallWork implements AutoCloseable {
     }
 
     private boolean drain() throws InterruptedException {
-        boolean drained = attempt(queue::drain, false);
-        return tape.awaitRecalls() && drained;
-    }
-
-    private void serveWaiting() throws InterruptedException {
-        long pauseMs = options.pollMs();
-        long turns = 0;
-        while (!threads.isEnding()) {
-            int places = 0;
-            try {
-                places = stager.serve();
-            } catch (FsException e) {
-                if (!volume.isAlive()) {
-                    threads.end();
-                    return;
-                }
-                log.problem("cannot ask who waits: " + Failures.line(e));
-            }
-            // A program that has got its files waits for the next one when it has read them. So polls come soon after
-            // each recall, and then less often: a program waits for a poll a fifth of the time that it has worked.
-            long max = Math.max(1, places > 0 ? options.pollMs() / BUSY : options.pollMs());
-            long turnsNow = stager.turns();
-            pauseMs = turnsNow != turns ? 1 : Math.min(max, pauseMs + 1 + pauseMs / 5);
-            turns = turnsNow;
-            threads.pause(pauseMs);
-        }
-    }
-
-    private void serveQueue() throws InterruptedException {
-        while (!threads.isEnding()) {
-            if (!attempt(queue::round, true)) {
-                threads.pause(Math.max(QUEUE_MS, options.pollMs()));
-            }
-        }
-    }
-
-    @FunctionalInterface
-    private interface Step {
-        boolean run() throws FsException, IOException, InterruptedException;
-    }
-
-    /** @return false if it has failed */
-    private boolean attempt(Step step, boolean pausesAfterFailure) throws InterruptedException {
+        boolean drained = false;
         try {
-            return step.run();
+            drained = requests.drain();
         } catch (FsException e) {
-            if (volume.isAlive()) {
-                log.problem("cannot serve the stage requests of users: " + Failures.line(e));
+            if (!threads.isEnding()) {
+                log.problem(REQUESTS_FAIL + ": " + Failures.line(e));
             }
-        } catch (IOException e) {
-            log.problem("cannot serve the stage requests of users: " + Reason.of(e));
         }
-        threads.pause(pausesAfterFailure ? FAILED_MS : 0);
-        return false;
+        return devices.awaitRecalls() && drained;
     }
 
     /**
-     * The agent with the lock serves the queue; while there is none, all do, which only wastes work. The lock of a
+     * A program that has got its files waits for the next one when it has read them. So polls come soon after each
+     * recall, and then less often: a program waits for a poll a fifth of the time that it has worked.
+     */
+    private long servePrograms() throws FsException {
+        long max = Math.max(1, programs.serve() > 0 ? options.pollMs() / BUSY : options.pollMs());
+        long turnsNow = programs.turns();
+        pauseMs = turnsNow != turns ? 1 : Math.min(max, pauseMs + 1 + pauseMs / 5);
+        turns = turnsNow;
+        return pauseMs;
+    }
+
+    /**
+     * The agent that releases serves the requests. While there is none, all do, which only wastes work. The lock of a
      * store that is lent is held by an agent of another volume, and does not count.
      */
-    private boolean servesQueue() {
-        if (own.isEmpty() || holdsLock.getAsBoolean()) {
+    private boolean servesRequests() {
+        ArchiveStore store = targets.stream()
+                .filter(target -> !stores.isDown(target))
+                .findFirst()
+                .orElse(null);
+        if (store == null || leads.getAsBoolean()) {
             return true;
         }
-        ArchiveStore store = own.getFirst();
         if (clock.nanoTime() - lockKnownUntilNanos >= 0) {
             try {
-                lockedByOther = store.isLocked();
+                lockedByOther = stores.callBriefly(store, store::isLocked);
             } catch (IOException e) {
-                // other stores may work
+                // Other stores may work.
                 lockedByOther = false;
             }
             lockKnownUntilNanos =
-                    clock.nanoTime() + (store.storage().directory() == null ? BUCKET_LOCK_NANOS : DIRECTORY_LOCK_NANOS);
+                    clock.nanoTime() + (store.storage().isRemote() ? BUCKET_LOCK_NANOS : DIRECTORY_LOCK_NANOS);
         }
         return !lockedByOther;
     }
@@ -202,6 +177,5 @@ final class RecallWork implements AutoCloseable {
     @Override
     public void close() {
         stages.shutdown();
-        requests.shutdown();
     }
 }

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -18,7 +17,7 @@ import org.scoutfs.archive.review.ReviewPosition;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Rules;
-import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -58,31 +57,22 @@ final class ReleaseWork {
 
     private record Indexed(RuleBook book, ReviewWork review, OnlineFiles online, ReleaseRequests requests) {}
 
-    /** @param stores those of the volume */
-    ReleaseWork(
-            Volume volume,
-            List<ArchiveStore> stores,
-            Releaser releaser,
-            AgentOptions options,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop)
-            throws FsException {
-        this.volume = volume;
+    ReleaseWork(ArchiveContext context, Releaser releaser, AgentOptions options) throws FsException {
+        this.volume = context.volume();
         this.releaser = releaser;
         this.options = options;
-        this.policy = options.policy();
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+        this.policy = options.policy(context.stores().settings());
+        this.clock = context.clock();
+        this.log = context.log();
+        this.stop = context.stop();
         this.aged = new AgedFiles(releaser, clock, policy.afterSeconds(), AgedFiles.ROOM);
         this.walk = releaser.walk();
-        RuleBook book = releaser.book();
+        RuleBook book = releaser.statuses().book();
         this.indexed = book == null
                 ? null
                 : new Indexed(
                         book,
-                        new ReviewWork(volume, book, stores, options, clock, log, stop),
+                        new ReviewWork(context, book, options),
                         new OnlineFiles(releaser, book, policy, clock),
                         new ReleaseRequests(releaser, book));
         long now = clock.nanoTime();
@@ -129,9 +119,7 @@ final class ReleaseWork {
 
     /** @param all whether everything that may go is released before this returns, and not only what is due by now */
     void release(boolean all) throws FsException, IOException {
-        if (policy.suspended()) {
-            return;
-        }
+
         long before = log.get(AgentCount.FILES_RELEASED);
         try {
             if (indexed == null) {

@@ -1,13 +1,13 @@
 package org.scoutfs.archive.agent;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.review.Reviewer;
 import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -19,7 +19,7 @@ final class ReviewWork {
 
     private final Volume volume;
     private final RuleBook book;
-    private final List<ArchiveStore> stores;
+    private final StoreSet stores;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
@@ -30,21 +30,14 @@ final class ReviewWork {
 
     private boolean behind;
 
-    ReviewWork(
-            Volume volume,
-            RuleBook book,
-            List<ArchiveStore> stores,
-            AgentOptions options,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop) {
-        this.volume = volume;
+    ReviewWork(ArchiveContext context, RuleBook book, AgentOptions options) {
+        this.volume = context.volume();
         this.book = book;
-        this.stores = stores;
+        this.stores = context.stores();
         this.options = options;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+        this.clock = context.clock();
+        this.log = context.log();
+        this.stop = context.stop();
     }
 
     /**
@@ -72,10 +65,8 @@ final class ReviewWork {
     }
 
     private Reviewer begin() throws FsException {
-        if (!options.policy().suspended()) {
-            options.defaults().write(volume, book.indexes());
-        }
-        return new Reviewer(volume, book, stores, clock, log);
+        options.defaults(stores.settings()).write(volume, book.indexes());
+        return new Reviewer(volume, book, stores, log);
     }
 
     boolean isBehind() {

@@ -10,6 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
@@ -17,35 +21,58 @@ import org.scoutfs.host.Host;
  * ever, or files stay unarchived, while the process seems well. All are platform threads, since system calls pin, and
  * none keeps the process alive: one may wait in the kernel for contents that never come.
  */
-final class SessionThreads {
+public final class SessionThreads {
+    private static final long FIRST_RETRY_MS = 2500;
+    private static final long MAX_RETRY_MS = 10_000;
+
     private final Host host;
+    private final Volume volume;
     private final AgentLog log;
     private final StopSignal signal;
     private final AtomicInteger running = new AtomicInteger();
     private final List<Workers> allWorkers = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
+    private volatile boolean renewed;
     private volatile @Nullable IOException death;
 
     /** What a thread does. */
     @FunctionalInterface
-    interface Work {
+    public interface Work {
         void run() throws InterruptedException;
     }
 
-    SessionThreads(Host host, AgentLog log, StopSignal signal) {
+    /** Work that is done again and again. */
+    @FunctionalInterface
+    public interface Task {
+        /** Does one turn, and returns the milliseconds until the next. */
+        long run() throws FsException, IOException, InterruptedException;
+    }
+
+    SessionThreads(Host host, Volume volume, AgentLog log, StopSignal signal) {
         this.host = host;
+        this.volume = volume;
         this.log = log;
         this.signal = signal;
     }
 
-    /** The agent stops, the mount is gone, or a thread has died. */
-    boolean isEnding() {
-        return ended || signal.isStopped();
+    /** The agent stops or begins another session, the mount is gone, or a thread has died. */
+    public boolean isEnding() {
+        return ended || renewed || signal.isStopped();
     }
 
-    /** Whether it ends only because the agent was asked to. */
+    /** Whether it ends only because the agent was asked to, or begins another session. */
     boolean isOrderly() {
         return !ended;
+    }
+
+    /** Ends the session in order, so that the agent begins another one. */
+    void renew() {
+        renewed = true;
+        signal.wake();
+    }
+
+    boolean isRenewed() {
+        return renewed && !ended;
     }
 
     void end() {
@@ -53,7 +80,7 @@ final class SessionThreads {
         signal.wake();
     }
 
-    void start(String name, Work work) {
+    public void start(String name, Work work) {
         running.incrementAndGet();
         host.threads().platform(name, () -> {
             try {
@@ -65,6 +92,49 @@ final class SessionThreads {
                 signal.wake();
             }
         });
+    }
+
+    /**
+     * Runs a task on a thread of its own until the session ends. A failure is logged once, and the task is tried again
+     * after a pause that grows.
+     *
+     * @param failure what the log says before the reason
+     */
+    public void loop(String name, String failure, Task task) {
+        loop(name, failure, task, () -> false);
+    }
+
+    /** @param due ends a pause early if it holds after a {@link #wake}, but not the pause after a failure */
+    void loop(String name, String failure, Task task, BooleanSupplier due) {
+        start(name, () -> {
+            String reported = "";
+            long retryMs = FIRST_RETRY_MS;
+            while (!isEnding()) {
+                try {
+                    pause(task.run(), due);
+                    reported = "";
+                    retryMs = FIRST_RETRY_MS;
+                } catch (FsException | IOException e) {
+                    if (e instanceof FsException && !volume.isAlive()) {
+                        end();
+                    } else if (!isEnding() && !reason(e).equals(reported)) {
+                        reported = reason(e);
+                        log.problem(failure + ": " + reported);
+                    }
+                    pause(retryMs);
+                    retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
+                }
+            }
+        });
+    }
+
+    static String reason(Exception failure) {
+        return failure instanceof FsException fs ? Failures.line(fs) : Reason.of(failure);
+    }
+
+    /** Waits at most so long until a condition holds after a {@link #wake}, also while the session ends. */
+    void await(long ms, BooleanSupplier until) throws InterruptedException {
+        signal.pause(ms, until);
     }
 
     Workers workers(String name, int count) {
@@ -97,16 +167,16 @@ final class SessionThreads {
     }
 
     /** Until the session ends, at the latest. */
-    void pause(long ms) throws InterruptedException {
+    public void pause(long ms) throws InterruptedException {
         signal.pause(ms, this::isEnding);
     }
 
     /** As {@link #pause(long)}, and until a condition holds after a {@link #wake}. */
-    void pause(long ms, BooleanSupplier until) throws InterruptedException {
+    public void pause(long ms, BooleanSupplier until) throws InterruptedException {
         signal.pause(ms, () -> isEnding() || until.getAsBoolean());
     }
 
-    void wake() {
+    public void wake() {
         signal.wake();
     }
 

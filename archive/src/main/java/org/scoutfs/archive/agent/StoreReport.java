@@ -5,8 +5,6 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.copy.TapeCatalog;
-import org.scoutfs.archive.copy.TapeCopies;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -68,14 +66,8 @@ final class StoreReport {
         try {
             boolean archives = work != null && work.isHeld();
             StorePosition own = work != null && archives ? work.history().position() : null;
-            String rest = cold()
-                    + more.get()
-                    + log.countLines()
-                    + log.troubles()
-                            .lines(key -> key == store.id()
-                                    || key == ~store.id()
-                                    || key == TapeCopies.troubleKey(store)
-                                    || key == TapeCatalog.troubleKey(store));
+            String rest =
+                    cold() + more.get() + log.countLines() + log.troubles().lines(id -> id == store.id());
             String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
                 store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);

@@ -10,30 +10,32 @@ import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreGivenAwayException;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * What a session does with a store of its volume: one agent of all archives into it. The thread of the session, but for
- * what says otherwise.
+ * What a session does with a store of its volume: one agent of all archives into it. One thread at a time, but for what
+ * says otherwise.
  */
 final class StoreWork implements AutoCloseable {
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** Requests to buckets are billed: an idle agent makes fewer than 5,000 a day, most of them for the lock. */
-    private static final long BUCKET_STANDBY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final long BUCKET_STANDBY_MS = 60_000;
 
+    private static final String TASK = "archiving";
     private static final long REVIEW_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long CLEAN_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Volume volume;
+    private final StoreSet stores;
     private final ArchiveStore store;
     private final History history;
     private final Archiver archiver;
@@ -46,22 +48,25 @@ final class StoreWork implements AutoCloseable {
     private volatile ObjectStorage.@Nullable Held lock;
 
     /** Whether another process had the lock at the last attempt. */
-    private boolean lockedOut;
+    private volatile boolean lockedOut;
+
+    /** Whether this agent has asked for the lock at all. */
+    private volatile boolean tried;
 
     private final AtomicLong term = new AtomicLong();
     private volatile boolean failing;
-    private long notBeforeNanos;
     private long nextReviewNanos;
     private long nextCleanNanos;
+    private boolean settingsCopied;
 
-    StoreWork(Volume volume, ArchiveStore store, History history, Archiver archiver, HostClock clock, AgentLog log) {
-        this.volume = volume;
+    StoreWork(ArchiveContext context, ArchiveStore store, History history, Archiver archiver) {
+        this.volume = context.volume();
+        this.stores = context.stores();
         this.store = store;
         this.history = history;
         this.archiver = archiver;
-        this.clock = clock;
-        this.log = log;
-        this.notBeforeNanos = clock.nanoTime();
+        this.clock = context.clock();
+        this.log = context.log();
     }
 
     ArchiveStore store() {
@@ -95,6 +100,11 @@ final class StoreWork implements AutoCloseable {
         return held != null && held.isHeld() && history.isBegun();
     }
 
+    /** Whether another process had the lock at the last attempt. Any thread. */
+    boolean isLockedOut() {
+        return lockedOut;
+    }
+
     /** Grows each time that this agent becomes the one: another one may have archived in between. Any thread. */
     long term() {
         return term.get();
@@ -106,7 +116,7 @@ final class StoreWork implements AutoCloseable {
     }
 
     /** One agent of a store archives. When it ends, another takes over. */
-    boolean become() throws FsException, IOException {
+    boolean acquireLock() throws FsException, IOException {
         ObjectStorage.Held held = lock;
         if (held != null && !held.isHeld()) {
             log.problem("lost touch with " + store.location() + " for so long that another agent may archive into it");
@@ -114,19 +124,24 @@ final class StoreWork implements AutoCloseable {
         }
         if (lock == null) {
             lockedOut = false;
-            if (sharers.stream().anyMatch(other -> other.lockedOut)) {
+            if (sharers.stream().anyMatch(other -> other.lockedOut || !other.tried && !stores.isDown(other.store))) {
                 return false;
             }
             // the agent of a former volume must not keep that of the present one from the lock
-            if (failing) {
-                store.checkOwner();
+            try {
+                if (failing) {
+                    store.checkOwner();
+                }
+                lock = store.tryLock();
+                lockedOut = lock == null;
+            } finally {
+                tried = true;
             }
-            lock = store.tryLock();
-            if (lock == null) {
-                lockedOut = true;
+            if (lockedOut) {
                 return false;
             }
-            log.info("this agent archives and releases");
+            log.info("this agent archives and releases"
+                    + (stores.all().size() == 1 ? "" : ": " + stores.shown(store.id())));
         }
         if (!history.isBegun()) {
             begin();
@@ -137,9 +152,7 @@ final class StoreWork implements AutoCloseable {
     private void begin() throws FsException, IOException {
         archiver.close();
         term.incrementAndGet();
-        if (store.isTape()) {
-            store.tape().forget();
-        }
+        store.layout().forget();
         String broken;
         try {
             broken = history.begin();
@@ -151,6 +164,11 @@ final class StoreWork implements AutoCloseable {
             log.info(broken + ": a new history begins in " + store.location()
                     + ". All files are checked; the earlier states of the catalog stay");
         }
+        if (history.dropped() > 0) {
+            log.problem(store.location() + " lacks " + Counted.of(history.dropped(), "copy", "copies")
+                    + " that it had, as if it had gone back in time: these files are archived again");
+        }
+        settingsCopied = false;
         nextReviewNanos = clock.nanoTime();
         nextCleanNanos = clock.nanoTime();
     }
@@ -170,13 +188,17 @@ final class StoreWork implements AutoCloseable {
      * @return how many files have failed and are left to try again
      */
     long pass(boolean flush) throws FsException, IOException, InterruptedException {
-        if (!become()) {
-            notBeforeNanos = clock.nanoTime() + (store.storage().directory() == null ? BUCKET_STANDBY_NANOS : 0);
+        if (!acquireLock()) {
             return 0;
         }
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;
-        if (failing || review || store.storage().directory() != null) {
+        if (failing || review || !store.storage().isRemote()) {
             checkOwner();
+            history.checkPosition();
+        }
+        if (!settingsCopied) {
+            stores.settings().copyTo(store);
+            settingsCopied = true;
         }
         if (review) {
             nextReviewNanos = clock.nanoTime() + REVIEW_NANOS;
@@ -186,7 +208,8 @@ final class StoreWork implements AutoCloseable {
             nextCleanNanos = clock.nanoTime() + CLEAN_NANOS;
             clean();
         }
-        return archiver.pass(flush);
+        // A retiring store keeps its position, from which it goes on if it is taken back.
+        return stores.isRetiring(store) ? 0 : archiver.pass(flush);
     }
 
     private void checkOwner() throws IOException {
@@ -207,26 +230,24 @@ final class StoreWork implements AutoCloseable {
         store.statuses().removeFormer(volume.ident());
     }
 
-    /** As {@link #pass}; a store that fails is reported, and left alone for a while. */
-    void tryPass(boolean flush) throws FsException, InterruptedException {
-        if (clock.nanoTime() - notBeforeNanos < 0) {
-            return;
-        }
-        try {
-            pass(flush);
-            failing = false;
-            log.troubles().over(ArchiveTrouble.STORE, store.id());
-        } catch (IOException e) {
-            notBeforeNanos = clock.nanoTime() + RETRY_NANOS;
-            log.problem("the store " + store.location() + " cannot be used, will try again: " + Reason.of(e));
-            failed(e);
-        }
+    void succeeded() {
+        failing = false;
+        log.troubles().storeWorks(store.id(), TASK);
     }
 
     /** The next pass finds out whether it works again. Any thread. */
     void failed(IOException why) {
         failing = true;
-        log.troubles().storeFails(store.id(), Reason.of(why));
+        log.troubles().storeFails(store.id(), TASK, Reason.of(why));
+    }
+
+    /** Tells a store that is down from one that only takes nothing, which can still be read. */
+    void probe() {
+        try {
+            store.checkPresent();
+        } catch (IOException e) {
+            stores.failed(store, e);
+        }
     }
 
     /** Another agent may take over at once, also if the store does not answer now. */

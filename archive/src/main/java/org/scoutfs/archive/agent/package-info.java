@@ -1,4 +1,11 @@
-/** The agent, {@code scoutfs archive run}: the threads that archive, release, stage and keep the catalog. */
+/**
+ * The agent, {@code scoutfs archive run}. It works in sessions: one lasts until the mount ends, the settings of the
+ * volume change, or a store that was missing is back.
+ *
+ * <p>All lasting work is a task in the one loop of {@code SessionThreads}. Each store has tasks and threads of its own
+ * ({@code StoreTasks}), so a store that hangs stops only these. Releasing and staging work for all stores, and reach
+ * them only through calls that time out. What is special to stores with drives is behind {@code Devices}.
+ */
 @NullMarked
 package org.scoutfs.archive.agent;
 

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -31,6 +29,12 @@ public final class PathHistory {
     @FunctionalInterface
     public interface StoredContents {
         Stored of(long ino, CatalogInode inode);
+    }
+
+    /** Says which inodes a search is for. */
+    @FunctionalInterface
+    public interface Wanted {
+        boolean test(long ino, CatalogInode inode) throws IOException;
     }
 
     /** Which path it is, and what may be shown of it. */
@@ -208,30 +212,32 @@ public final class PathHistory {
      *
      * @param states of one history
      */
-    public @Nullable CatalogState last(List<CatalogState> states, BiPredicate<Long, CatalogInode> wanted)
-            throws FsException, IOException {
+    public @Nullable CatalogState last(List<CatalogState> states, Wanted wanted) throws FsException, IOException {
         if (states.isEmpty()) {
             return null;
         }
-        Predicate<Resolved> fits =
-                resolved -> resolved.found && resolved.last != null && wanted.test(resolved.ino(), resolved.last);
+
         Resolved end = resolve(states.getLast());
-        return fits.test(end)
+        return fits(end, wanted)
                 ? end.state
-                : lastBefore(states, 0, resolve(states.getFirst()), states.size() - 1, end, fits);
+                : lastBefore(states, 0, resolve(states.getFirst()), states.size() - 1, end, wanted);
+    }
+
+    private static boolean fits(Resolved resolved, Wanted wanted) throws IOException {
+        return resolved.found && resolved.last != null && wanted.test(resolved.ino(), resolved.last);
     }
 
     /** @param after does not fit */
     private @Nullable CatalogState lastBefore(
-            List<CatalogState> states, int from, Resolved before, int to, Resolved after, Predicate<Resolved> fits)
+            List<CatalogState> states, int from, Resolved before, int to, Resolved after, Wanted wanted)
             throws FsException, IOException {
         if (to - from <= 1 || before.isUnchanged(after)) {
-            return fits.test(before) ? before.state : null;
+            return fits(before, wanted) ? before.state : null;
         }
         int middle = (from + to) >>> 1;
         Resolved between = resolve(states.get(middle));
-        CatalogState later = lastBefore(states, middle, between, to, after, fits);
-        return later != null ? later : lastBefore(states, from, before, middle, between, fits);
+        CatalogState later = lastBefore(states, middle, between, to, after, wanted);
+        return later != null ? later : lastBefore(states, from, before, middle, between, wanted);
     }
 
     private Resolved resolve(CatalogState state) throws FsException, IOException {

@@ -14,18 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Outcome;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.record.RecordCheck;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
@@ -38,34 +38,31 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * nothing and repeats at most a minute of checks, and one pack of small files or one batch on tape.
  */
 public final class Archiver implements AutoCloseable {
-    /** How long a small file waits for others that share its pack. */
-    private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     /** Until a file that has changed under its copy is checked again. */
     private static final long CHANGED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A pass begins no batch after so long: while changes keep coming, other stores need their turns. */
+    /** A pass begins no batch after so long, so that the store's other work has its turn while changes keep coming. */
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int TAPE_RECORDS = 16_384;
-    private static final long TAPE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** With so many files in the writer, the index is not read on. Each takes some hundred bytes of memory. */
+    private static final int MAX_IN_WRITER = 400_000;
 
     private final Volume volume;
     private final ArchiveStore store;
     private final History history;
     private final Staging staging;
-    private final ExecutorService threads;
     private final CopyOptions options;
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
     private final Settling settling;
-    private final RuleFilter rules;
-    private final FileArchiver files;
-    private final FileBatch batches;
-    private final LargeCopies large;
-    private final Packer packer;
+    private final FileResults files;
+    private final CopyPlanner planner;
+    private final DueFiles rules;
+    private final StoreWriter writer;
+    private final Records records;
     private final PendingFiles pending;
+    private final SafePositions positions = new SafePositions();
 
     /** Files that the catalog has seen without a copy. */
     private final Queue<Long> hints = new ConcurrentLinkedQueue<>();
@@ -74,11 +71,6 @@ public final class Archiver implements AutoCloseable {
     private @Nullable Cursor cursor;
 
     private boolean behind;
-
-    /** Of a tape store. */
-    private @Nullable TapeCopies tape;
-
-    private final TapePositions tapePositions = new TapePositions();
 
     /** How far this is, which is ahead of the saved position while a pack is not complete. */
     private static final class Cursor {
@@ -99,31 +91,40 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
+    /** Makes the archiver of a store in a directory or a bucket. */
     public Archiver(
-            Volume volume,
+            Staging staging, ArchiveStore store, History history, CopyOptions options, ExecutorService threads) {
+        this(
+                staging,
+                store,
+                history,
+                options,
+                threads,
+                files -> new ObjectsWriter(staging.context(), store, files, threads, options.copies()));
+    }
+
+    /** @param staging its context says when copies stop */
+    public Archiver(
+            Staging staging,
             ArchiveStore store,
             History history,
-            Staging staging,
             CopyOptions options,
             ExecutorService threads,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop) {
-        this.volume = volume;
+            StoreWriter.Factory writers) {
+        this.volume = staging.volume();
         this.store = store;
         this.history = history;
         this.staging = staging;
-        this.threads = threads;
         this.options = options;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+        this.clock = staging.clock();
+        this.log = staging.log();
+        this.stop = staging.context().stop();
         this.settling = new Settling(options, clock);
-        this.rules = new RuleFilter(volume, store, settling, clock, log);
-        this.files = new FileArchiver(volume, store, staging, settling, clock, log, stop);
-        this.batches = new FileBatch(volume, store, files, settling, threads, clock);
-        this.large = new LargeCopies(files, threads, options.copies());
-        this.packer = new Packer(store, clock, PACK_NANOS);
+        this.files = new FileResults(staging, store);
+        this.planner = new CopyPlanner(staging, store, files, settling);
+        this.rules = new DueFiles(staging.files(), store, clock);
+        this.writer = writers.make(files);
+        this.records = new Records(staging.context(), store, files, threads);
         this.pending = new PendingFiles(clock);
     }
 
@@ -137,15 +138,9 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** Needed before the first pass into a tape store. The caller gives the writer a thread. */
-    public TapeCopies writeTo(Libraries libraries, Host host) {
-        tape = new TapeCopies(store, staging, files, threads, libraries, options.once(), host);
-        return tape;
-    }
-
     /** For the catalog of the same store. */
     public BusyNames busyNames(BooleanSupplier stopCopies) {
-        return new BusyNames(volume, store, settling, rules, options.once(), clock, stopCopies);
+        return new BusyNames(staging, store, settling, options.once(), stopCopies);
     }
 
     /**
@@ -164,15 +159,14 @@ public final class Archiver implements AutoCloseable {
             boolean more;
             boolean first = true;
             do {
-                large.collect(false, this::takeLarge);
-                more = collectTape();
-                if (tape != null && tape.queued() >= TapeQueue.MAX_FILES) {
-                    more |= awaitRoomOnTape();
+                collect();
+                if (positions.size() >= MAX_IN_WRITER) {
+                    more = options.once() && writer.await();
                     save(at);
                     continue;
                 }
                 archive(due());
-                more |= rescan(at);
+                more = rescan(at);
                 if (first || rules.isInRound()) {
                     archive(rules.due(options.once()).stream()
                             .filter(ino -> !pending.contains(ino))
@@ -181,24 +175,17 @@ public final class Archiver implements AutoCloseable {
                     first = false;
                 }
                 more |= nextBatch(at);
-                if (packer.isDue()) {
-                    recordPack();
-                }
                 save(at);
             } while (more && !stop.getAsBoolean() && (options.once() || clock.nanoTime() - start < PASS_NANOS));
             behind = more;
-            large.collect(options.once(), this::takeLarge);
             if (options.once()) {
+                awaitWriter(at);
                 archive(due());
-                large.collect(true, this::take);
-                awaitTape(at);
+                awaitWriter(at);
+            } else if (flush) {
+                writer.flush();
             }
-            while (stop.getAsBoolean() && collectTape()) {
-                // all that is on tape gets its record
-            }
-            if (flush || options.once()) {
-                recordPack();
-            }
+            collect();
             save(at);
             done = true;
             StorePosition.Skipped skipped = at.skipped.range();
@@ -223,12 +210,15 @@ public final class Archiver implements AutoCloseable {
         return at;
     }
 
-    /** Gives up a pack that is not complete: the next pass goes on from the saved position. */
+    /** Gives up what the writer has only in memory: the next pass goes on from the saved position. */
     @Override
     public void close() throws IOException {
         cursor = null;
-        tapePositions.clear();
-        packer.close();
+        try {
+            writer.close();
+        } finally {
+            positions.reset(writer);
+        }
     }
 
     private List<Long> due() {
@@ -249,16 +239,13 @@ public final class Archiver implements AutoCloseable {
         }
         at.begunSeq = batch.getLast().seq();
         long checksSeq = history.checksSeq();
-        new RecordCheck(volume, store)
+        Set<Long> _ = new RecordCheck(volume, store)
                 .check(batch.stream()
                         .filter(entry -> entry.seq() <= checksSeq)
                         .map(SeqEntry::ino)
                         .toList());
-        if (archive(batch.stream().map(SeqEntry::ino).toList())) {
-            at.done = batch.getLast();
-        } else {
-            at.index.rewind(ChangeIndex.after(at.done.seq(), at.done.ino()));
-        }
+        archive(batch.stream().map(SeqEntry::ino).toList());
+        at.done = batch.getLast();
         return true;
     }
 
@@ -269,111 +256,65 @@ public final class Archiver implements AutoCloseable {
         }
         List<Long> inos = at.skipped.next();
         if (inos.isEmpty()) {
-            recordPack();
+            writer.flush();
+            collect();
             at.skipped.endRescan();
-        } else if (!archive(inos.stream().filter(ino -> !pending.contains(ino)).toList())) {
-            at.skipped.add(at.done.seq(), at.done.seq());
+        } else {
+            archive(inos.stream().filter(ino -> !pending.contains(ino)).toList());
         }
         return !inos.isEmpty();
     }
 
-    /** @return false if it was to stop before the last one */
-    private boolean archive(List<Long> inos) throws FsException, IOException, InterruptedException {
-        boolean[] complete = {true};
-        // A later change of a file in the pack shows when it gets its record, and one of a large file after its copy.
-        List<Long> others = new ArrayList<>(inos);
-        others.removeIf(ino -> packer.contains(ino) || large.contains(ino) || tape != null && tape.queue.contains(ino));
-        Set<Long> excluded = rules.excluded(others);
-        for (long ino : excluded) {
-            take(ino, Result.of(Outcome.CURRENT));
-        }
-        others.removeIf(excluded::contains);
-        batches.archive(others, large.maxOtherBytes(), (ino, result) -> {
-            complete[0] &= result.outcome() != Outcome.STOPPED;
-            take(ino, result);
-            if (packer.isFull()) {
-                recordPack();
-            }
-        });
-        return complete[0];
+    private void archive(List<Long> inos) throws FsException, IOException, InterruptedException {
+
+        // A later change of a file that the writer has shows when it gets its record.
+        CopyPlanner.Plan plan = planner.plan(
+                inos.stream().distinct().filter(ino -> !writer.contains(ino)).toList());
+        plan.decided().forEach(file -> take(file.ino(), file.result()));
+        plan.due().forEach(file -> positions.hold(file.ino()));
+        writer.add(plan.due());
+        collect();
     }
 
-    private void recordPack() throws FsException, IOException, InterruptedException {
-        batches.record(packer.finish(), this::take);
-    }
-
-    /** Gives files that are on tape their records. @return whether there may be more */
-    private boolean collectTape() throws FsException, IOException, InterruptedException {
-        List<TapeQueue.Done> some = tape == null ? List.of() : tape.queue.collect(TAPE_RECORDS);
-        List<Packer.Packed> written = new ArrayList<>();
-        for (TapeQueue.Done file : some) {
-            if (file.written() != null) {
-                written.add(file.written());
-            } else {
-                take(file.ino(), Objects.requireNonNull(file.result()));
-            }
-        }
-        batches.record(written, this::take);
-        if (tape != null && !written.isEmpty()) {
-            volume.sync();
-            tape.catalog().recorded();
-        }
-        return some.size() == TAPE_RECORDS;
-    }
-
-    /** @return whether the pass goes on */
-    private boolean awaitRoomOnTape() throws IOException, InterruptedException {
-        if (options.once()) {
-            Objects.requireNonNull(tape).requireProgress();
-            clock.sleep(TAPE_POLL_NANOS);
-        }
-        return options.once();
-    }
-
-    private void awaitTape(Cursor at) throws FsException, IOException, InterruptedException {
-        TapeCopies writer = tape;
-        if (writer == null) {
-            return;
-        }
-        writer.flush(true);
-        try {
-            while (writer.queued() > 0 && !stop.getAsBoolean()) {
-                if (!collectTape()) {
-                    save(at);
-                    writer.requireProgress();
-                    clock.sleep(TAPE_POLL_NANOS);
+    /** Gives the files that the writer has confirmed their records, until it has no more for now. */
+    private void collect() throws FsException, IOException, InterruptedException {
+        for (List<StoreWriter.Done> some = writer.confirmed(); !some.isEmpty(); some = writer.confirmed()) {
+            List<Result.Written> written = new ArrayList<>();
+            for (StoreWriter.Done file : some) {
+                if (file.result().written() != null) {
+                    written.add(file.result().written());
+                } else {
+                    take(file.ino(), file.result());
                 }
             }
-        } finally {
-            writer.flush(false);
+            if (!written.isEmpty()) {
+                records.set(written).forEach(file -> take(file.ino(), file.result()));
+                writer.recorded();
+            }
         }
     }
 
-    private void takeLarge(long ino, Result result) throws IOException {
-        take(ino, result);
-        if (result.outcome() == Outcome.ARCHIVED || result.outcome() == Outcome.CURRENT) {
-            // the index may have shown a later change while the result was not collected
-            pending.retryIn(ino, 0);
+    private void awaitWriter(Cursor at) throws FsException, IOException, InterruptedException {
+        while (!stop.getAsBoolean() && writer.await()) {
+            collect();
+            save(at);
         }
+        writer.flush();
     }
 
-    private void take(long ino, Result result) throws IOException {
+    private void take(long ino, Result result) {
+        positions.free(ino);
         switch (result.outcome()) {
             case ARCHIVED, CURRENT -> {
                 pending.remove(ino);
                 settling.forget(ino);
                 files.over(ino);
             }
-            case PACKED -> packer.add(Objects.requireNonNull(result.small()));
-            case QUEUED -> Objects.requireNonNull(tape).queue.add(Objects.requireNonNull(result.queued()));
             case WAITING -> pending.retryIn(ino, result.waitNanos());
-            case LARGE -> {
-                pending.retryIn(ino, 0);
-                large.start(ino);
-            }
+            case IN_FLIGHT, STOPPED -> pending.retryIn(ino, 0);
             case CHANGED, INTERIM -> {
                 files.over(ino);
-                // Its change may be behind the position already: it was passed over while the file was in the pack.
+                // Its change may be behind the position already: it was passed over while the writer had the file.
                 settling.changed(ino, result.outcome() == Outcome.INTERIM);
                 if (pending.contains(ino) || pending.size() < PendingFiles.MAX_FILES) {
                     pending.retryIn(ino, CHANGED_NANOS);
@@ -387,7 +328,8 @@ public final class Archiver implements AutoCloseable {
                     skip();
                 }
             }
-            case STOPPED -> {}
+
+            case WRITTEN -> throw new IllegalStateException("inode " + ino + " has not got its record");
         }
         log.progress("archived " + Counted.of(log.get(AgentCount.FILES_ARCHIVED), "file"));
     }
@@ -397,14 +339,11 @@ public final class Archiver implements AutoCloseable {
         at.skipped.add(history.position().seq(), at.begunSeq);
     }
 
-    /** Not while files are in a pack that is not complete. */
     private void save(Cursor at) throws FsException, IOException {
-        if (packer.isEmpty()) {
-            StorePosition now = new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range());
-            now = tape == null ? now : tapePositions.next(tape.queue, now);
-            if (now != null && !now.equals(history.position())) {
-                history.save(now);
-            }
+        StorePosition safe =
+                positions.next(new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range()));
+        if (safe != null && !safe.equals(history.position())) {
+            history.save(safe);
         }
         history.confirmPosition(false);
     }
@@ -412,25 +351,22 @@ public final class Archiver implements AutoCloseable {
     /** Prints a line for each file that a pass would archive; changes nothing. */
     public void show() throws FsException, IOException {
         StorePosition from = History.position(volume, store);
-        for (long ino : from.again()) {
-            show(ino);
-        }
+        show(List.copyOf(from.again()));
         StorePosition.Skipped skipped = from.skipped();
         ChangeIndex index = new ChangeIndex(
                 volume,
                 skipped == null ? ChangeIndex.after(from.seq(), from.ino()) : new SeqEntry(skipped.firstSeq(), 0));
         for (List<Long> inos = index.nextInos(); !inos.isEmpty() && !stop.getAsBoolean(); inos = index.nextInos()) {
-            for (long ino : inos) {
-                if (!from.again().contains(ino)) {
-                    show(ino);
-                }
-            }
+            show(inos.stream().filter(ino -> !from.again().contains(ino)).toList());
         }
     }
 
-    private void show(long ino) throws FsException {
-        if (rules.includes(ino)) {
-            files.show(ino);
+    private void show(List<Long> inos) throws FsException {
+        for (FileStatus file : staging.files().read(inos)) {
+            if (file.needsCopyIn(store)) {
+                log.plain("would archive " + volume.name(file.ino()) + ", "
+                        + file.state().size() + " bytes");
+            }
         }
     }
 }

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.FileVersion;
@@ -34,7 +37,7 @@ public final class BusyNames {
     private final Volume volume;
     private final ArchiveStore store;
     private final Settling settling;
-    private final RuleFilter rules;
+    private final FileStatuses statuses;
     private final boolean once;
     private final HostClock clock;
     private final Copier copier;
@@ -47,20 +50,13 @@ public final class BusyNames {
 
     private record Seen(long ino, long sinceNanos) {}
 
-    BusyNames(
-            Volume volume,
-            ArchiveStore store,
-            Settling settling,
-            RuleFilter rules,
-            boolean once,
-            HostClock clock,
-            BooleanSupplier stop) {
-        this.volume = volume;
+    BusyNames(Staging staging, ArchiveStore store, Settling settling, boolean once, BooleanSupplier stop) {
+        this.volume = staging.volume();
         this.store = store;
         this.settling = settling;
-        this.rules = rules;
+        this.statuses = staging.files();
         this.once = once;
-        this.clock = clock;
+        this.clock = staging.clock();
         this.copier = new Copier(store, stop);
     }
 
@@ -98,10 +94,7 @@ public final class BusyNames {
     }
 
     private @Nullable CatalogInode save(Name name, long ino, CatalogInode inode) throws IOException {
-        if (store.isTape()) {
-            // it takes only batches
-            return null;
-        }
+
         InodeItem item = inode.item();
         try (VolumeFile file = openIncluded(name)) {
             if (file == null) {
@@ -133,7 +126,7 @@ public final class BusyNames {
                             .text())));
             return inode.withXattrs(xattrs);
         } catch (FsException | ObjectException e) {
-            // gone, or refused: the next state tries again, and the archiver reports what is wrong with a file
+            // It is gone, or the store takes no single files. The archiver reports what is wrong with a file.
             return null;
         }
     }
@@ -141,6 +134,7 @@ public final class BusyNames {
     /** Null if a rule keeps the file that has the name now out of the store. */
     private @Nullable VolumeFile openIncluded(Name name) throws FsException {
         long ino = volume.lookup(name.directory, NameText.encode(name.text));
-        return rules.includes(ino) ? volume.open(ino, Volume.Access.READ_DEVICE) : null;
+        FileStatus file = statuses.read(ino);
+        return file == null || file.rule().includes(store.id()) ? volume.open(ino, Volume.Access.READ_DEVICE) : null;
     }
 }

@@ -3,16 +3,17 @@ package org.scoutfs.archive.copy;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.PartSource;
 import org.scoutfs.archive.store.Place;
-import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -114,16 +115,16 @@ public final class Copier {
     /**
      * Copies an object of another store.
      *
-     * @param state of the file now, which may know of holes that the object has as zeros
+     * @param state of the file now, which may know of holes that the object has as zeros; null if it is gone
      * @return null if it is to stop
+     * @throws SourceException if the other stores fail; any other failure is of this store
      */
-    public @Nullable Copied copyWithSum(long ino, Sources.Source source, Timespec mtime, VolumeFile.State state)
+    public @Nullable Copied copy(long ino, CopyReader source, Timespec mtime, VolumeFile.@Nullable State state)
             throws IOException {
-        StoredObject object = source.object();
-        long size = object.size();
-        long stored = object.storedBytes();
-        long data = object.dataBytes();
-        if (state.version() == source.version() && state.size() == size) {
+        long size = source.size();
+        long stored = source.storedBytes();
+        long data = source.dataBytes();
+        if (state != null && state.version() == source.version() && state.size() == size) {
             data = Math.min(data, (state.online() + state.offline()) * VolumeFile.BLOCK);
         }
         try (ObjectWriter writer =
@@ -131,7 +132,46 @@ public final class Copier {
             if (ContentsSum.isAffordable(size, size - stored, false)) {
                 writer.beginSum();
             }
-            return writer.addAll(object, stop) ? new Copied(writer.finish(), writer.sha256()) : null;
+            return writer.addAll(new Source(source), stop) ? new Copied(writer.finish(), writer.sha256()) : null;
+        }
+    }
+
+    /** The contents could not be read from the other stores. */
+    public static final class SourceException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public SourceException(IOException why) {
+            super(why.getMessage(), why);
+        }
+
+        public IOException why() {
+            return (IOException) Objects.requireNonNull(getCause());
+        }
+    }
+
+    private record Source(CopyReader reader) implements PartSource {
+        @Override
+        public long size() {
+            return reader.size();
+        }
+
+        @Override
+        public long endPart() {
+            return reader.endPart();
+        }
+
+        @Override
+        public long nextStored(long part) {
+            return reader.nextStored(part);
+        }
+
+        @Override
+        public MemorySegment readPart(long part, MemorySegment buffer) throws SourceException {
+            try {
+                return reader.readPart(part, buffer);
+            } catch (IOException e) {
+                throw new SourceException(e);
+            }
         }
     }
 

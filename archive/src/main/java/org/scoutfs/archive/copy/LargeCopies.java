@@ -2,7 +2,9 @@ package org.scoutfs.archive.copy;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -22,34 +24,36 @@ final class LargeCopies {
 
     private static final int MAX_FILES = 5000;
 
-    private final FileArchiver files;
+    private final ObjectCopies copies;
     private final ExecutorService threads;
     private final Semaphore lanes;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    private final Map<Long, Future<Result>> started = new LinkedHashMap<>();
+    private final Map<Long, Future<ObjectCopies.Step>> started = new LinkedHashMap<>();
 
-    LargeCopies(FileArchiver files, ExecutorService threads, int copies) {
-        this.files = files;
+    LargeCopies(ObjectCopies copies, ExecutorService threads, int threadCount) {
+        this.copies = copies;
         this.threads = threads;
-        this.lanes = new Semaphore(Math.max(1, copies - 1));
-    }
-
-    /** How large a file may be that is copied with the others. */
-    long maxOtherBytes() {
-        return started.size() < MAX_FILES ? LARGE_BYTES : Long.MAX_VALUE;
+        this.lanes = new Semaphore(Math.max(1, threadCount - 1));
     }
 
     boolean contains(long ino) {
         return started.containsKey(ino);
     }
 
-    void start(long ino) {
-        FutureTask<Result> task = new FutureTask<>(() -> files.archive(ino, Long.MAX_VALUE));
-        started.put(ino, task);
+    /** Starts the copy of a file if it is large and there is room. Returns whether it has. */
+    boolean start(StoreWriter.Item file) {
+        // The holes of a file that gets a sum are hashed, too.
+        long bytes = file.isSummed() ? file.state().size() : file.bytes();
+        if (bytes <= LARGE_BYTES || started.size() >= MAX_FILES) {
+            return false;
+        }
+        FutureTask<ObjectCopies.Step> task = new FutureTask<>(() -> copies.copy(file));
+        started.put(file.ino(), task);
         queue.add(task);
         if (lanes.tryAcquire()) {
             threads.execute(this::drain);
         }
+        return true;
     }
 
     private void drain() {
@@ -61,13 +65,21 @@ final class LargeCopies {
         } while (!queue.isEmpty() && lanes.tryAcquire());
     }
 
-    /** Gives the results that are there, or waits for all. */
-    void collect(boolean all, FileBatch.Results results) throws FsException, IOException, InterruptedException {
-        for (Map.Entry<Long, Future<Result>> copy : new LinkedHashMap<>(started).entrySet()) {
-            if (all || copy.getValue().isDone()) {
-                started.remove(copy.getKey());
-                results.of(copy.getKey(), Tasks.await(copy.getValue()));
-            }
-        }
+    /**
+     * Returns the files whose copies have ended.
+     *
+     * @param orFirst if none has, the one that was started first
+     */
+    List<Long> ended(boolean orFirst) {
+        List<Long> ended = started.entrySet().stream()
+                .filter(copy -> copy.getValue().isDone())
+                .map(Map.Entry::getKey)
+                .toList();
+        return ended.isEmpty() && orFirst ? started.keySet().stream().limit(1).toList() : ended;
+    }
+
+    /** Waits for the copy of a file. */
+    ObjectCopies.Step take(long ino) throws FsException, IOException, InterruptedException {
+        return Tasks.await(Objects.requireNonNull(started.remove(ino)));
     }
 }

@@ -18,13 +18,10 @@ final class Packer implements AutoCloseable {
     /** A small file as it was read. */
     record Small(long ino, VolumeFile.State state, PackWriter.Encoded object) {}
 
-    /** A small file that is in a pack. */
-    record Packed(long ino, VolumeFile.State state, Copier.Copied copy) {}
-
     private final ArchiveStore store;
     private final HostClock clock;
     private final long delayNanos;
-    private final Map<Long, Packed> files = new LinkedHashMap<>();
+    private final Map<Long, Result.Written> files = new LinkedHashMap<>();
     private @Nullable PackWriter pack;
     private long sinceNanos;
 
@@ -33,14 +30,6 @@ final class Packer implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         this.delayNanos = delayNanos;
-    }
-
-    boolean isEmpty() {
-        return files.isEmpty();
-    }
-
-    boolean contains(long ino) {
-        return files.containsKey(ino);
     }
 
     /** Whether the pack has to be finished now. */
@@ -58,7 +47,7 @@ final class Packer implements AutoCloseable {
         }
         Copier.Copied copy =
                 new Copier.Copied(open.add(file.object()), file.object().sha256());
-        files.put(file.ino(), new Packed(file.ino(), file.state(), copy));
+        files.put(file.ino(), new Result.Written(file.ino(), file.state(), copy));
     }
 
     boolean isFull() {
@@ -67,13 +56,13 @@ final class Packer implements AutoCloseable {
     }
 
     /** Makes what was added durable. @return all of it */
-    List<Packed> finish() throws IOException {
+    List<Result.Written> finish() throws IOException {
         PackWriter open = pack;
         if (open == null) {
             return List.of();
         }
         open.finish();
-        List<Packed> complete = List.copyOf(files.values());
+        List<Result.Written> complete = List.copyOf(files.values());
         close();
         return complete;
     }

@@ -1,29 +1,31 @@
 package org.scoutfs.archive.copy;
 
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.VolumeFile;
 
 /**
  * What became of one file.
  *
- * @param small only if it is {@link Outcome#PACKED}
- * @param queued only if it is {@link Outcome#QUEUED}
  * @param waitNanos only if it is {@link Outcome#WAITING}
+ * @param written only if it is {@link Outcome#WRITTEN}
  */
-record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos, TapeQueue.@Nullable Item queued) {
-    enum Outcome {
+public record Result(
+        Outcome outcome, long waitNanos, @Nullable Written written) {
+    /** A copy that is durable, of a file as it was when it was read. */
+    public record Written(long ino, VolumeFile.State state, Copier.Copied copy) {}
+
+    /** The kinds of results. */
+    public enum Outcome {
+        /** The store has it, and it has to get its record. */
+        WRITTEN,
+        /** It has got its record. */
         ARCHIVED,
-        /** Read, and to be put into a pack. */
-        PACKED,
-        /** To be written to tape, with many others. */
-        QUEUED,
-        /** Nothing to do. */
+        /** There is nothing to do. */
         CURRENT,
         /** It has not settled. */
         WAITING,
-        /** To be copied beside the others, which do not wait for it. */
-        LARGE,
+        /** The writer has it, and gives another result later. The position may pass it meanwhile. */
+        IN_FLIGHT,
         /** It changed while it was copied, and the store has nothing new of it. */
         CHANGED,
         /** It changed, and the store has an interim copy. */
@@ -39,20 +41,15 @@ record Result(Outcome outcome, Packer.@Nullable Small small, long waitNanos, Tap
         STOPPED
     }
 
-    static Result of(Outcome outcome) {
-        return new Result(outcome, null, 0, null);
+    public static Result of(Outcome outcome) {
+        return new Result(outcome, 0, null);
     }
 
     static Result waiting(long nanos) {
-        return new Result(Outcome.WAITING, null, nanos, null);
+        return new Result(Outcome.WAITING, nanos, null);
     }
 
-    static Result packed(long ino, VolumeFile.State state, PackWriter.Encoded object) {
-        return new Result(Outcome.PACKED, new Packer.Small(ino, state, object), 0, null);
-    }
-
-    static Result queued(long ino, VolumeFile.State state, boolean unchanged, boolean summed) {
-        long bytes = Settling.copiedBytes(state.size(), state.online() + state.offline());
-        return new Result(Outcome.QUEUED, null, 0, new TapeQueue.Item(ino, state.version(), bytes, unchanged, summed));
+    public static Result written(long ino, VolumeFile.State state, Copier.Copied copy) {
+        return new Result(Outcome.WRITTEN, 0, new Written(ino, state, copy));
     }
 }

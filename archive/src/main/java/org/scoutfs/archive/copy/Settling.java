@@ -29,7 +29,7 @@ final class Settling {
 
     private final CopyOptions options;
     private final HostClock clock;
-    private final Map<Long, Long> ruleSeconds = new ConcurrentHashMap<>();
+
     private final Map<Long, Watch> watches = new ConcurrentHashMap<>();
 
     /**
@@ -58,15 +58,6 @@ final class Settling {
         return blocks > size / VolumeFile.BLOCK ? size : blocks * VolumeFile.BLOCK;
     }
 
-    /** @param seconds that a file's rule has in the place of the option, also for its first copy; negative if none */
-    void setRule(long ino, long seconds) {
-        if (seconds < 0) {
-            ruleSeconds.remove(ino);
-        } else if (ruleSeconds.size() < 2 * PendingFiles.MAX_FILES) {
-            ruleSeconds.put(ino, seconds);
-        }
-    }
-
     static long quietNanos(long settleSeconds, long size, boolean copied) {
         double seconds = settleSeconds * (1 + size / (copied ? LATER_BYTES : FIRST_BYTES));
         return TimeUnit.SECONDS.toNanos(Math.min((long) seconds, Math.max(MAX_QUIET_SECONDS, settleSeconds)));
@@ -81,14 +72,17 @@ final class Settling {
         return Math.max(MIN_OVERDUE_NANOS, Math.min(quietNanos, Long.MAX_VALUE / 2 / OVERDUE) * OVERDUE);
     }
 
-    /** @param recorded whether the store has an earlier version */
-    Verdict decide(long ino, VolumeFile.State state, boolean recorded) {
+    /**
+     * @param recorded whether the store has an earlier version
+     * @param ruleSeconds what the file's rule has in the place of the option, also for its first copy; negative if none
+     */
+    Verdict decide(long ino, VolumeFile.State state, boolean recorded, long ruleSeconds) {
         if (options.once()) {
             return Verdict.ANYWAY;
         }
         Watch before = watches.get(ino);
-        Long ruled = ruleSeconds.get(ino);
-        if (before == null && !recorded && Copier.isSmall(state) && ruled == null) {
+
+        if (before == null && !recorded && Copier.isSmall(state) && ruleSeconds < 0) {
             return Verdict.ANYWAY;
         }
         if (before == null && watches.size() >= MAX_WAITING) {
@@ -103,7 +97,7 @@ final class Settling {
         watches.put(ino, watch);
         boolean copied = recorded || watch.copied;
         long bytes = copiedBytes(state.size(), state.online() + state.offline());
-        long quiet = quietNanos(ruled == null ? options.settleSeconds() : ruled, bytes, copied);
+        long quiet = quietNanos(ruleSeconds < 0 ? options.settleSeconds() : ruleSeconds, bytes, copied);
         long untilOverdue = overdueNanos(quiet) - (now - watch.sinceNanos);
         if (untilOverdue <= 0) {
             return Verdict.ANYWAY;
@@ -129,6 +123,5 @@ final class Settling {
 
     void forget(long ino) {
         watches.remove(ino);
-        ruleSeconds.remove(ino);
     }
 }

@@ -31,6 +31,11 @@ final class SumCheck {
         this.given = file == null ? "" : GivenSum.of(file.attribute(FileFacts.GIVEN_SUM));
     }
 
+    /** @param file null on a volume of format version 1 */
+    static SumCheck of(@Nullable FileFacts file) {
+        return file == null ? NONE : new SumCheck(file);
+    }
+
     static SumCheck of(Volume volume, long ino) throws FsException {
         return of(volume, List.of(ino), VolumeIndexes.Failed.THROW).getOrDefault(ino, NONE);
     }
@@ -52,12 +57,6 @@ final class SumCheck {
         return checks;
     }
 
-    /** Null on a volume of format version 1. */
-    @Nullable
-    FileFacts facts() {
-        return file;
-    }
-
     /** Whether there is a sum to compare with. */
     boolean isGiven() {
         return GivenSum.isSum(given);
@@ -65,11 +64,6 @@ final class SumCheck {
 
     boolean isMarked() {
         return file != null && file.attribute(GivenSum.WRONG_MARK) != null;
-    }
-
-    /** How many zeros a copy from the volume has to hash. */
-    long hashedHoleBytes(VolumeFile.State state) {
-        return isSummed(state) ? holeBytes(state) : 0;
     }
 
     /** Whether a copy from the volume gets a sum. */

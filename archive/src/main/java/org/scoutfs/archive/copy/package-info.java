@@ -1,4 +1,13 @@
-/** Archiving: changed files are copied into a store, and get their records. */
+/**
+ * Archiving: changed files are copied into a store, and get their records.
+ *
+ * <pre>
+ *   Archiver       follows the index of changes, and saves how far it is
+ *   CopyPlanner    decides for a batch of files which need a copy now
+ *   StoreWriter    copies them: ObjectsWriter for directories and buckets
+ *   Records        gives the files whose copies are durable their records
+ * </pre>
+ */
 @NullMarked
 package org.scoutfs.archive.copy;
 

@@ -2,8 +2,10 @@ package org.scoutfs.archive.history;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer;
 import org.scoutfs.archive.ask.Answerer.Refusal;
@@ -19,7 +21,10 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -30,18 +35,34 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.ioctl.Asker;
 
-/** The agent's answers to {@link HistoryQuestions}, from the first store whose catalog can be read. All threads. */
+/**
+ * The agent's answers to {@link HistoryQuestions}, from the newest catalog that can be read and has an answer. All
+ * threads.
+ */
 public final class HistoryAnswers {
-    private final List<ArchiveStore> stores;
+    /** A catalog that is no further behind keeps its rank, so that the pages of one listing come from one catalog. */
+    private static final long LAG_SECONDS = 300;
+
+    private final StoreSet stores;
     private final Follows follows;
     private final PresentFiles present;
     private final HostClock clock;
     private final OpenStates open;
 
-    /** Whether a store has the catalog of the volume's present history. */
+    /** Says whether a catalog ends with the volume's present history. */
     @FunctionalInterface
     interface Follows {
         boolean test(ArchiveStore store) throws FsException, IOException;
+
+        default boolean test(Inheritance inherited) throws FsException, IOException {
+            return false;
+        }
+    }
+
+    private record Found(String where, Catalog catalog, List<CatalogState> states) {
+        CatalogState latest() {
+            return states.getLast();
+        }
     }
 
     @FunctionalInterface
@@ -70,17 +91,27 @@ public final class HistoryAnswers {
         T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
     }
 
-    HistoryAnswers(List<ArchiveStore> stores, Follows follows, PresentFiles present, HostClock clock) {
+    HistoryAnswers(StoreSet stores, Follows follows, PresentFiles present) {
         this.stores = stores;
         this.follows = follows;
         this.present = present;
-        this.clock = clock;
+        this.clock = stores.clock();
         this.open = new OpenStates(clock);
     }
 
-    public static List<Answerer> of(Volume volume, List<ArchiveStore> stores, HostClock clock) {
-        Follows follows = store -> Ownership.isOwner(volume, store) && History.whyBroken(volume, store) == null;
-        return new HistoryAnswers(stores, follows, PresentFiles.of(volume), clock).answerers();
+    public static List<Answerer> of(Volume volume, StoreSet stores) {
+        Follows follows = new Follows() {
+            @Override
+            public boolean test(ArchiveStore store) throws FsException, IOException {
+                return Ownership.isOwner(volume, store) && History.whyBroken(volume, store) == null;
+            }
+
+            @Override
+            public boolean test(Inheritance inherited) throws FsException, IOException {
+                return History.goesOn(volume, inherited.retired(), inherited.storage());
+            }
+        };
+        return new HistoryAnswers(stores, follows, PresentFiles.of(volume)).answerers();
     }
 
     List<Answerer> answerers() {
@@ -93,28 +124,73 @@ public final class HistoryAnswers {
                 new Kind(Messages.BEGIN, (_, _) -> this::begin));
     }
 
-    /** @return null if no catalog has a result */
-    private <T> @Nullable T first(CatalogUse<T> use) throws FsException, IOException {
-        IOException failure = null;
-        boolean any = false;
-        for (ArchiveStore store : stores) {
+    /**
+     * Returns the catalogs with states of the present history, in the order of the stores; inherited ones come last.
+     */
+    private List<Found> catalogs(List<IOException> failures) throws FsException {
+        List<Found> own = new ArrayList<>();
+        List<Found> inherited = new ArrayList<>();
+        for (ArchiveStore store : stores.answering()) {
             try {
-                Catalog catalog = new Catalog(store.storage(), clock);
-                List<CatalogState> states = follows.test(store) ? catalog.lastHistory() : List.of();
-                T result = states.isEmpty() ? null : use.with(catalog, states);
+                if (follows.test(store)) {
+                    own.add(found(store.storage()));
+                }
+                for (Inheritance one : stores.inheritances()) {
+                    if (one.heir().id() == store.id() && follows.test(one)) {
+                        inherited.add(found(one.storage()));
+                    }
+                }
+            } catch (IOException e) {
+                failures.add(failure(store.location(), e));
+            }
+        }
+        return Stream.concat(own.stream(), inherited.stream())
+                .filter(found -> !found.states.isEmpty())
+                .toList();
+    }
+
+    private Found found(ObjectStorage storage) throws IOException {
+        Catalog catalog = new Catalog(storage, clock);
+        return new Found(storage.location(), catalog, catalog.lastHistory());
+    }
+
+    private static IOException failure(String where, Exception why) {
+        return new IOException("cannot read the catalog in " + where + ": " + Reason.of(why), why);
+    }
+
+    private <T> @Nullable T first(CatalogUse<T> use) throws FsException, IOException {
+        return first(LAG_SECONDS, use);
+    }
+
+    /** @return null if no catalog has a result */
+    private <T> @Nullable T first(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
+        List<IOException> failures = new ArrayList<>();
+        List<Found> all = new ArrayList<>(catalogs(failures));
+        long newest = all.stream()
+                .mapToLong(found -> found.latest().unixSeconds())
+                .max()
+                .orElse(0);
+        CatalogState current = new CatalogState(Long.MAX_VALUE, 0, 0, 0);
+        all.sort(Comparator.comparing(
+                found -> newest - found.latest().unixSeconds() < lagSeconds ? current : found.latest(),
+                CatalogState.NEWEST_FIRST));
+        boolean any = false;
+        for (Found found : all) {
+            try {
+                T result = use.with(found.catalog, found.states);
                 if (result != null) {
                     return result;
                 }
-                any |= !states.isEmpty();
+                any = true;
             } catch (IOException | CorruptionException e) {
-                failure = new IOException("cannot read the catalog in " + store.location() + ": " + Reason.of(e), e);
+                failures.add(failure(found.where, e));
             }
         }
         if (any) {
             return null;
         }
-        if (failure != null) {
-            throw failure;
+        if (!failures.isEmpty()) {
+            throw failures.getLast();
         }
         throw new Refusal(Errno.EOPNOTSUPP, "the archive has no catalog of this volume yet: ask the administrator");
     }
@@ -171,7 +247,7 @@ public final class HistoryAnswers {
             throws FsException, IOException {
         AskedPath path = new AskedPath(asker, names);
         boolean[] seen = {false};
-        byte[] found = first((catalog, states) -> {
+        byte[] found = first(0, (catalog, states) -> {
             CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
                     .last(
                             states.stream()

@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.catalog.CatalogLookup;
@@ -18,9 +16,9 @@ import org.scoutfs.archive.history.HistoryQuestions.Piece;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.StoredBytes;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.Errno;
@@ -43,17 +41,17 @@ final class OpenState implements AutoCloseable {
 
     private static final int PIECE_BYTES = 1 << 20;
 
-    private final List<ArchiveStore> stores;
+    private final StoreSet stores;
     private final CatalogLookup lookup;
     private final long top;
     private final AskerRights rights;
-    private final Set<ArchiveStore> down = new HashSet<>();
+
     private @Nullable StoredBytes reading;
     private long readingIno;
 
     private record Reached(long ino, CatalogInode inode) {}
 
-    OpenState(List<ArchiveStore> stores, CatalogLookup lookup, Asker asker) {
+    OpenState(StoreSet stores, CatalogLookup lookup, Asker asker) {
         this.stores = stores;
         this.lookup = lookup;
         this.top = asker.ino();
@@ -109,7 +107,7 @@ final class OpenState implements AutoCloseable {
         }
         List<byte[]> way = names(steps);
         List<EarlierFile> files = new ArrayList<>();
-        Map<ArchiveStore, Map<Place, Integer>> small = new HashMap<>();
+        Map<Long, List<Copy>> small = new LinkedHashMap<>();
         CatalogLookup.Cursor cursor = lookup.cursor(directory.ino, position);
         Entry entry = cursor.next();
         long bytes = 0;
@@ -123,36 +121,30 @@ final class OpenState implements AutoCloseable {
             }
             Choice exact = ContentsChoice.exact(stores, entry.ino(), inode);
             if (exact != null && !exact.copies().isEmpty() && inode.item().size() <= SMALL_BYTES) {
-                ContentsChoice.Copy copy = exact.copies().getFirst();
-                small.computeIfAbsent(copy.store(), _ -> new HashMap<>())
-                        .put(copy.record().place(), files.size());
+                small.put(
+                        entry.ino(),
+                        exact.copies().stream()
+                                .map(copy ->
+                                        new Copy(copy.store(), copy.record().place()))
+                                .toList());
                 bytes += inode.item().size();
             }
             files.add(EarlierFile.of(entry, rights.restorable(entry.ino(), inode), exact != null));
             bytes += files.getLast().inode().encode().length + entry.name().length;
         }
-        small.forEach((store, places) -> addContents(store, places, files));
+        addContents(stores.readSmall(small), files);
         return new Page(files, entry == null ? -1 : entry.pos());
     }
 
     /** What is cold, damaged or in a store that is down is left to {@link #read}. */
-    private void addContents(ArchiveStore store, Map<Place, Integer> places, List<EarlierFile> files) {
-        for (SmallObjects group :
-                down.contains(store) ? List.<SmallObjects>of() : SmallObjects.group(places.keySet())) {
-            try {
-                for (SmallObjects.Contents contents : group.read(store)) {
-                    Integer at = places.get(contents.place());
-                    if (at != null
-                            && contents.bytes().length
-                                    == files.get(at).inode().item().size()) {
-                        files.set(at, files.get(at).withContents(contents.bytes()));
-                    }
-                }
-            } catch (IOException e) {
-                down.add(store);
-                return;
-            }
-        }
+    private static void addContents(Map<Long, SmallObjects.Contents> read, List<EarlierFile> files) {
+        files.replaceAll(file -> {
+            SmallObjects.Contents contents = read.get(file.ino());
+            return contents != null
+                            && contents.bytes().length == file.inode().item().size()
+                    ? file.withContents(contents.bytes())
+                    : file;
+        });
     }
 
     /** @throws ColdObjectException after it has ordered the restore */
@@ -164,7 +156,7 @@ final class OpenState implements AutoCloseable {
         }
         if (reading == null || readingIno != file.ino) {
             close();
-            reading = new StoredBytes(exact, down);
+            reading = new StoredBytes(stores, exact);
             readingIno = file.ino;
         }
         long size = file.inode.item().size();
@@ -181,8 +173,6 @@ final class OpenState implements AutoCloseable {
     public void close() {
         try (StoredBytes _ = reading) {
             reading = null;
-        } catch (IOException e) {
-            // it was only read
         }
     }
 }

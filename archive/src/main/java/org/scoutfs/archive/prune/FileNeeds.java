@@ -9,12 +9,10 @@ import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
-import org.scoutfs.archive.store.TapeObject;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.tape.cartridge.Address;
 
 /**
  * What the files of the volume need now. A record counts only in the file that it was written for, so each copy is
@@ -131,19 +129,15 @@ final class FileNeeds {
         if (record == null) {
             return false;
         }
+        if (copy.naming() != null) {
+            return copy.naming().isNamedBy(record);
+        }
         Place packed = copy.packed();
         if (packed == null) {
             return record.place().object().equals(copy.object().name());
         }
         Place.Part named = record.place().in();
-        if (store.isTape()) {
-            Address origin = TapeObject.origin(record.place());
-            // If the record leads nowhere, a copy that was written twice may be the only one.
-            return origin != null
-                    && (origin.equals(TapeObject.origin(packed))
-                            || record.version() == copy.version()
-                                    && store.tape().pieces(origin).isEmpty());
-        }
+
         if (named == null || !record.object().equals(packed.name())) {
             return false;
         }

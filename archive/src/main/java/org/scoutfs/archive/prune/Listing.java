@@ -6,21 +6,21 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 
 /** The objects that a folder of a storage had at one time, in the order of their names. One thread. */
-final class Listing implements AutoCloseable {
+public final class Listing implements AutoCloseable {
     private final SortedLines lines;
 
     /** Receives objects. */
     @FunctionalInterface
-    interface Visitor {
+    public interface Visitor {
         void visit(ObjectStorage.Info object) throws FsException, IOException;
     }
 
-    Listing(long memoryBytes) {
+    public Listing(long memoryBytes) {
         this.lines = new SortedLines(memoryBytes);
     }
 
     /** Adds a folder, without names that no storage gives. */
-    void add(ObjectStorage storage, String folder) throws IOException {
+    public void add(ObjectStorage storage, String folder) throws IOException {
         storage.forEach(folder, object -> {
             if (object.name().chars().allMatch(c -> c > ' ' && c <= '~')) {
                 lines.add(object.name() + " " + object.bytes() + " " + object.modifiedSeconds() + " " + object.cold());
@@ -29,7 +29,7 @@ final class Listing implements AutoCloseable {
         });
     }
 
-    void forEach(Visitor visitor) throws FsException, IOException {
+    public void forEach(Visitor visitor) throws FsException, IOException {
         SortedLines.Cursor cursor = lines.cursor();
         for (String line = cursor.next(); line != null; line = cursor.next()) {
             String[] words = line.split(" ", -1);

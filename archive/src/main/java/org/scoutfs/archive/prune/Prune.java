@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogPruner;
+import org.scoutfs.archive.catalog.LatestState;
 import org.scoutfs.archive.catalog.Pruned;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
@@ -39,6 +40,7 @@ public final class Prune {
     private final long memoryBytes;
     private final Catalog catalog;
     private final Report report;
+    private final Sweeper sweeper;
 
     /**
      * What was done, or would be.
@@ -69,6 +71,7 @@ public final class Prune {
         this.store = store;
         this.host = host;
         this.options = options;
+        this.sweeper = store.way(Sweeper.class, Sweeper.OBJECTS);
         this.memoryBytes = memoryBytes;
         this.catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
         this.report = new Report(log, store.location(), options.dryRun());
@@ -151,7 +154,16 @@ public final class Prune {
         try (StateNeeds needs = new StateNeeds(store, memoryBytes);
                 Listing contents = new Listing(memoryBytes);
                 Listing lists = new Listing(memoryBytes)) {
-            NextState next = new NextState(store, catalog, states.forEachKeptInode(needs::add), besideAgent, now);
+            InheritedNeeds inherited =
+                    new InheritedNeeds(store, host.clock(), now - options.keepStatesSeconds(), needs);
+            LatestState latest = states.forEachKeptInode((ino, inode) -> {
+                needs.add(ino, inode);
+                inherited.add(ino, inode);
+            });
+            NextState next = new NextState(store, catalog, latest, besideAgent, now);
+            if (!options.dryRun()) {
+                inherited.removeExpired();
+            }
             for (String folder : ObjectStorage.CONTENTS) {
                 contents.add(store.storage(), folder);
             }
@@ -169,14 +181,10 @@ public final class Prune {
             Repacker repacker = new Repacker(store, deletions, report, now, options.dryRun(), alone);
             try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
                 FullStore full = new FullStore(store, files, report, options);
-                Sweep sweep = new Sweep(store, needs, files, next, unindexed, deletions, repacker, full, report);
-                if (store.isTape()) {
-                    try (TapeSweep tapes = new TapeSweep(store, store.deadCopies(), sweep, report, memoryBytes)) {
-                        tapes.run(cutOff, besideAgent ? now : 0, deletions, options.dryRun());
-                    }
-                } else {
-                    sweep.run(contents, lists, cutOff);
-                }
+                Sweep sweep = new Sweep(
+                        store, contents, lists, needs, files, next, unindexed, deletions, repacker, full, report);
+                sweeper.sweep(new Sweeper.Job(
+                        store, sweep, report, cutOff, besideAgent ? now : 0, options.dryRun(), memoryBytes));
             }
 
             Orphans orphans = new Orphans(store, deletions, memoryBytes);
@@ -208,13 +216,9 @@ public final class Prune {
                     + " of the catalog, and " + Counted.of(pruned.segments().size(), "segment") + " with "
                     + pruned.bytes() + " bytes");
         }
-        if (store.isTape() && result.bytes > 0) {
-            report.line("the bytes stay on the cartridges until 'scoutfs tape repack' leaves them out");
-        }
-        if (result.objects == 0 && options.keepStatesSeconds() > 0 && !store.isTape() && store.isFull()) {
-            report.line(
-                    "the store is full, and all its contents are young or needed; with --min-age 0 and --keep-states 0"
-                            + " prune gives up the past, and removes the copies of all removed files");
+        String remark = sweeper.remark(store, result, options);
+        if (!remark.isEmpty()) {
+            report.line(remark);
         }
         String why = result.objects + result.moved + pruned.bytes() == 0
                 ? ""

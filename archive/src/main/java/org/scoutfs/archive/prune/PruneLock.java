@@ -9,8 +9,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /** Keeps a second prune away, which would take a new pack for garbage until its list of moves is written. */
-final class PruneLock implements AutoCloseable {
-    private static final String NAME = "prune-lock";
+public final class PruneLock implements AutoCloseable {
+    public static final String NAME = "prune-lock";
 
     private final ArchiveStore store;
     private final ObjectStorage.@Nullable Held held;
@@ -40,7 +40,8 @@ final class PruneLock implements AutoCloseable {
         }
         if (held == null) {
             throw new FsException(
-                    Errno.EBUSY, "another prune works on the store " + store.location() + ": wait until it has ended");
+                    Errno.EBUSY,
+                    "another prune, or a retire, works on the store " + store.location() + ": wait until it has ended");
         }
         return new PruneLock(store, held);
     }

@@ -4,7 +4,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.error.Counted;
 
 /** Counts what a prune does, and prints it. One thread. */
-final class Report {
+public final class Report {
     private final AgentLog log;
     private final String location;
     private final boolean dryRun;
@@ -22,7 +22,7 @@ final class Report {
     }
 
     /** For messages. */
-    String where(String object) {
+    public String where(String object) {
         return location + "/" + object;
     }
 
@@ -31,12 +31,12 @@ final class Report {
     }
 
     /** Something stays because of a failure. */
-    void problem(String text) {
+    public void problem(String text) {
         problems++;
         log.problem(text);
     }
 
-    void kept(long count) {
+    public void kept(long count) {
         kept += count;
         log.progress("kept " + Counted.of(kept, "object") + ", removed " + objects);
     }
@@ -57,7 +57,7 @@ final class Report {
     }
 
     /** Copies in an archive on tape, which repack leaves out from now on. */
-    void noted(String archive, long copies, long copyBytes) {
+    public void noted(String archive, long copies, long copyBytes) {
         objects += copies;
         bytes += copyBytes;
         if (dryRun && copies > 0) {

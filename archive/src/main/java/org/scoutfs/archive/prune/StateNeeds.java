@@ -43,7 +43,7 @@ final class StateNeeds implements AutoCloseable {
         add(ArchiveRecord.interim(ino, inode, store));
     }
 
-    private void add(@Nullable ArchiveRecord record) throws IOException {
+    void add(@Nullable ArchiveRecord record) throws IOException {
         if (record != null) {
             Place.Part in = record.place().in();
             named.add(key(record.place().object(), in == null ? 0 : in.offset()) + digest(record.object()));

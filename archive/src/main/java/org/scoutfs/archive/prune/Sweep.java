@@ -22,12 +22,14 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /** Decides each object with contents, in the order of their names. One thread. */
-final class Sweep {
+public final class Sweep {
     private static final Pattern PACK =
             Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
     private static final String PROBE = LargeName.PREFIX + "probe";
 
     private final ArchiveStore store;
+    private final Listing contents;
+    private final Listing lists;
     private final StateNeeds states;
     private final StateNeeds.Cursor named;
     private final FileNeeds files;
@@ -43,6 +45,8 @@ final class Sweep {
 
     Sweep(
             ArchiveStore store,
+            Listing contents,
+            Listing lists,
             StateNeeds states,
             FileNeeds files,
             NextState next,
@@ -53,6 +57,8 @@ final class Sweep {
             Report report)
             throws IOException {
         this.store = store;
+        this.contents = contents;
+        this.lists = lists;
         this.states = states;
         this.named = states.cursor();
         this.files = files;
@@ -65,7 +71,7 @@ final class Sweep {
     }
 
     /** @param cutOff objects with a later time stay */
-    void run(Listing contents, Listing lists, long cutOff) throws FsException, IOException {
+    void run(long cutOff) throws FsException, IOException {
         Listing.Names moved = lists.names();
         contents.forEach(object -> {
             boolean old = object.modifiedSeconds() <= cutOff;
@@ -97,12 +103,22 @@ final class Sweep {
         }
     }
 
-    /** For copies on tape, which are asked for in the order of their origins. */
-    boolean needs(Place.Part origin, Copy copy) throws FsException, IOException {
-        return named.needs(origin) || isNeeded(copy);
+    /** For another {@link Sweeper}, which asks in the order of the {@linkplain #key keys} of the places. */
+    public boolean needs(Place.Part place, Copy copy) throws FsException, IOException {
+        return named.needs(place) || isNeeded(copy);
     }
 
-    void reportWaiting() {
+    /** Returns a text with a space at its end, by which places are sorted. */
+    public static String key(Place.Part place) {
+        return StateNeeds.key(place.object(), place.offset());
+    }
+
+    /** Throws if the decisions so far no longer hold. */
+    public void confirm() throws FsException, IOException {
+        deletions.check();
+    }
+
+    public void reportWaiting() {
         if (waiting > 0) {
             report.line("kept " + Counted.of(waiting, "object") + " that the running agent's next state of the catalog"
                     + " may need; prune again after that state, or while no agent runs");

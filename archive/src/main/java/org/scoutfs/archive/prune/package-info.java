@@ -20,7 +20,8 @@
  * Repacking changes no record. The new pack is durable and read back, then the list in {@code moved/} is written and
  * read back, then the old pack is deleted. A kill at any step loses nothing.
  *
- * <p>On tape nothing is deleted: {@code TapeSweep} notes what repack may leave out, after the same guards.
+ * <p>A kind of store may have its own {@code Sweeper}. That of tape deletes nothing: it notes what repack may leave
+ * out, after the same guards.
  *
  * <p>Listings and needs are sorted in temporary files, 100 to 200 bytes for each copy, and merged. No cold contents are
  * read. One thread; time and randomness come from the host.

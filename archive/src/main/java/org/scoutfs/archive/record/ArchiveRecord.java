@@ -2,8 +2,10 @@ package org.scoutfs.archive.record;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +39,7 @@ import org.scoutfs.libc.NameText;
  */
 public record ArchiveRecord(
         long store, Place place, long size, Timespec mtime, long archivedSeconds, String sha256, String earlierSum) {
+    private static final String INTERIM = ".interim";
     private static final Pattern RECORD_NAME =
             Pattern.compile(Pattern.quote(ArchiveStore.RECORD) + "(\\.\\p{XDigit}{16})?");
 
@@ -55,7 +58,7 @@ public record ArchiveRecord(
      * even meanwhile. Only a restore uses it, and only if it is of a later version than the record.
      */
     public static String interimName(ArchiveStore store) {
-        return store.recordName() + ".interim";
+        return store.recordName() + INTERIM;
     }
 
     /** The interim copy of a file in one store; null if it has none, or if its record has superseded it. */
@@ -131,20 +134,46 @@ public record ArchiveRecord(
         return own(file.attribute(store.recordName()), file.ino(), store);
     }
 
-    /** The records, of any stores, that cover what a file holds now: one for each copy. */
-    public static List<ArchiveRecord> copies(FileFacts file) {
-        VolumeFile.State state = VolumeFile.State.of(file);
-        List<ArchiveRecord> copies = new ArrayList<>();
+    /** Returns the name of the attribute with the record of a store from version 3 on. */
+    public static String name(long store) {
+        return ArchiveStore.RECORD + "." + HexFormat.of().toHexDigits(store);
+    }
+
+    /** Returns the records of a file in any stores, of any versions, ordered by store. */
+    public static List<ArchiveRecord> all(FileFacts file) {
+        List<ArchiveRecord> records = new ArrayList<>();
         file.attributes().forEach((name, value) -> {
             ArchiveRecord record = name.startsWith(ArchiveStore.RECORD)
                             && RECORD_NAME.matcher(name).matches()
                     ? parse(value)
                     : null;
-            if (record != null && record.object().ino() == file.ino() && record.covers(state)) {
-                copies.add(record);
+            if (record != null && record.object().ino() == file.ino()) {
+                records.add(record);
             }
         });
-        return copies;
+        records.sort(Comparator.comparingLong(ArchiveRecord::store));
+        return records;
+    }
+
+    /** Returns the records and interim copies of an inode in any stores; the value says which are interim. */
+    public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode) {
+        Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>();
+        for (CatalogInode.Xattr xattr : inode.xattrs()) {
+            String name = NameText.decode(xattr.name());
+            boolean interim = name.endsWith(INTERIM);
+            String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
+            ArchiveRecord record = RECORD_NAME.matcher(plain).matches() ? parse(NameText.decode(xattr.value())) : null;
+            if (record != null && record.object().ino() == ino) {
+                records.merge(record, interim, Boolean::logicalAnd);
+            }
+        }
+        return records;
+    }
+
+    /** Returns the records that cover what a file holds now. Which of them count is for {@code FileStatus} to say. */
+    public static List<ArchiveRecord> copies(FileFacts file) {
+        VolumeFile.State state = VolumeFile.State.of(file);
+        return all(file).stream().filter(record -> record.covers(state)).toList();
     }
 
     public String text() {

@@ -1,16 +1,42 @@
 package org.scoutfs.archive.record;
 
 import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Marks;
 
-/** Keeps a store's {@link DamageNotes} true. */
+/**
+ * Keeps the knowledge of damaged copies true. The store has {@link DamageNotes} for {@code status}, and the file has a
+ * mark, by which the copy stops counting for callers that cannot ask the store.
+ */
 public final class DamagedCopies {
+    private static final String MARK = Marks.PLAIN + "damaged.";
+
     private DamagedCopies() {}
+
+    private static String markName(long store) {
+        return MARK + HexFormat.of().toHexDigits(store);
+    }
+
+    /** A new copy has another place or another time, and so is not marked. */
+    private static String markValue(ArchiveRecord record) {
+        return record.archivedSeconds() + " " + record.place();
+    }
+
+    /** Whether the copy that a record of this file names was found damaged. */
+    public static boolean isMarked(FileFacts file, ArchiveRecord record) {
+        return markValue(record).equals(file.attribute(markName(record.store())));
+    }
 
     /** Notes the copy that a record names, if the failure shows that it is damaged. A lent store is not written. */
     public static void note(Volume volume, ArchiveStore store, ArchiveRecord record, IOException failure) {
@@ -19,26 +45,51 @@ public final class DamagedCopies {
             store.damage()
                     .add(new DamageNotes.Note(
                             ino, record.place().toString(), volume.name(ino) + ": " + failure.getMessage()));
+            mark(volume, store, ino, markValue(record));
         }
     }
 
-    /** Removes the notes of files that are gone or have another copy now. */
+    /** Withdraws note and mark, since the copy was found sound or was replaced. */
+    public static void clear(Volume volume, ArchiveStore store, long ino) throws IOException {
+        mark(volume, store, ino, null);
+        store.damage().remove(ino);
+    }
+
+    private static void mark(Volume volume, ArchiveStore store, long ino, @Nullable String value) {
+        try {
+            VolumeIndexes indexes = volume.indexes();
+            if (indexes != null) {
+                indexes.change(List.of(new AttributeChange(ino, markName(store.id()), value)), (_, _) -> {});
+            }
+        } catch (FsException e) {
+            // The caller reports the damage, and the next call of removeObsolete sets the mark.
+        }
+    }
+
+    /** Removes the notes of files that are gone or have another copy now, and gives the other files their marks. */
     public static void removeObsolete(Volume volume, ArchiveStore store) throws FsException, IOException {
         for (long ino : store.damage().inos()) {
             DamageNotes.Note note =
                     ino == DamageNotes.CATALOG ? null : store.damage().get(ino);
-            if (note != null && !isCurrent(volume, store, note)) {
-                store.damage().remove(ino);
+            if (note != null && !review(volume, store, note)) {
+                clear(volume, store, ino);
             }
         }
     }
 
-    private static boolean isCurrent(Volume volume, ArchiveStore store, DamageNotes.Note note) throws FsException {
+    /** Returns whether the note still holds. */
+    private static boolean review(Volume volume, ArchiveStore store, DamageNotes.Note note) {
         try (VolumeFile file = volume.open(note.ino(), Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(note.ino(), file, store);
-            return record != null
-                    && file.state().size() > 0
-                    && record.place().toString().equals(note.place());
+            if (record == null
+                    || file.state().size() == 0
+                    || !record.place().toString().equals(note.place())) {
+                return false;
+            }
+            if (!markValue(record).equals(file.record(markName(store.id())))) {
+                mark(volume, store, note.ino(), markValue(record));
+            }
+            return true;
         } catch (FsException e) {
             return !Volume.isGone(e);
         }

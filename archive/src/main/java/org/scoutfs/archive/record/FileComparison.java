@@ -18,6 +18,12 @@ public final class FileComparison {
 
     private FileComparison() {}
 
+    /** Opens the checksums of the copy, as {@link ArchiveStore#openTable} does. */
+    @FunctionalInterface
+    public interface Table {
+        StoredObject open() throws IOException;
+    }
+
     /** Called before each part is read. */
     @FunctionalInterface
     public interface Progress {
@@ -33,7 +39,7 @@ public final class FileComparison {
      * @throws org.scoutfs.archive.storage.ObjectException if the checksums cannot be had
      */
     public static VolumeFile.@Nullable Range firstDifference(
-            VolumeFile file, ArchiveStore store, ArchiveRecord record, Progress progress)
+            VolumeFile file, Table table, ArchiveRecord record, Progress progress)
             throws FsException, IOException, InterruptedException {
         long size = record.size();
         try (Arena arena = Arena.ofConfined()) {
@@ -43,7 +49,7 @@ public final class FileComparison {
                         || file.readFully(0, buffer, size) && record.object().isOf(buffer.asSlice(0, size));
                 return same ? null : new VolumeFile.Range(0, size);
             }
-            try (StoredObject object = store.openTable(record.place())) {
+            try (StoredObject object = table.open()) {
                 for (long part = next(file, object, 0); part < object.endPart(); part = next(file, object, part + 1)) {
                     long bytes = Math.min(PART, size - part * PART);
                     if (!progress.before(bytes)) {

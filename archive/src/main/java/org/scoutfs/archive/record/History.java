@@ -4,14 +4,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
@@ -30,6 +35,10 @@ import org.scoutfs.host.Host;
  * <p>A token locks the root directory for all hosts, so it is {@linkplain #confirm renewed} once a minute and before
  * each state, not with each position. An agent that takes over goes on from the position of the last token.
  *
+ * <p>The store may go back, too, as after a failover to a replica. A token says when it was made. So each agent that
+ * begins checks the records that were set after the store's token, and an agent that finds an earlier token or position
+ * than it has written begins again.
+ *
  * <p>For the agent with the store's lock. All threads.
  */
 public final class History {
@@ -42,6 +51,15 @@ public final class History {
     private static final int KEPT_BEGINS = 1000;
     private static final long CONFIRM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The clocks of the hosts that set records may differ by so much. */
+    private static final long SKEW_SECONDS = 300;
+
+    /** If more files have lost their records, the whole index is read again. */
+    private static final int MAX_DROPPED = 10_000;
+
+    /** Tokens of earlier releases are only random. */
+    private static final Pattern TOKEN = Pattern.compile("\\p{XDigit}{16}\\.(\\d{1,18})\\.(\\d{1,18})");
+
     private final Volume volume;
     private final ArchiveStore store;
     private final Host host;
@@ -52,6 +70,11 @@ public final class History {
 
     private volatile StorePosition position = StorePosition.START;
     private volatile long confirmedNanos;
+
+    /** Whether the store has gone back under this agent, whose own position then still holds. */
+    private volatile boolean wentBack;
+
+    private volatile int dropped;
 
     public History(Volume volume, ArchiveStore store, Host host) {
         this.volume = volume;
@@ -81,6 +104,14 @@ public final class History {
                 ? tokens.size() <= 1 && Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
                 : tokens.contains(stored.token());
         return follows ? null : "the volume went back to a snapshot, or was restored";
+    }
+
+    /** Whether the last history in the control data of a retired store is the present one of a volume. */
+    public static boolean goesOn(Volume volume, long retired, ObjectStorage control) throws FsException, IOException {
+        StoreHistory stored = StoreHistory.read(control);
+        return stored != null
+                && stored.repair().equals(repair(volume))
+                && rootAttribute(volume, TOKENS + HexFormat.of().toHexDigits(retired)) != null;
     }
 
     /** Where the next agent goes on, or the present one is. Changes nothing. */
@@ -134,8 +165,12 @@ public final class History {
                 CatalogState latest = new Catalog(store.storage(), host.clock()).latest();
                 begins.add(latest == null ? 0 : latest.number() + 1);
             }
-            StorePosition from =
-                    broken != null ? StorePosition.START : stored == null ? store.position() : resumed(store, stored);
+            StorePosition from = broken != null
+                    ? StorePosition.START
+                    : stored == null ? store.position() : wentBack ? position : resumed(store, stored);
+            dropped = 0;
+            from = broken == null && stored != null ? checkRecords(stored, from) : from;
+            wentBack = false;
             // prune may have removed what the records of a snapshot name
             long checksSeq = broken != null ? volume.stableSeq() : stored == null ? 0 : stored.checksSeq();
             position = from;
@@ -153,6 +188,52 @@ public final class History {
         }
     }
 
+    /** Returns the position from which the files are archived again whose copies the store has lost by going back. */
+    private StorePosition checkRecords(StoreHistory stored, StorePosition from) throws FsException, IOException {
+        Matcher token = TOKEN.matcher(stored.token());
+        boolean dated = token.matches();
+        Set<Long> lost = new RecordCheck(volume, store)
+                .checkSince(
+                        dated && volume.indexes() != null
+                                ? Long.parseLong(token.group(1))
+                                : stored.position().seq(),
+                        dated ? Long.parseLong(token.group(2)) - SKEW_SECONDS : 0,
+                        stored.position().again());
+        dropped = lost.size();
+        lost.addAll(from.again());
+        return dropped > MAX_DROPPED
+                ? StorePosition.START
+                : new StorePosition(from.seq(), from.ino(), new TreeSet<>(lost), from.skipped());
+    }
+
+    /** Returns how many files the last {@link #begin} has found without the copies that their records named. */
+    public int dropped() {
+        return dropped;
+    }
+
+    /**
+     * @throws IOException if the store has an earlier position than this agent has saved; it has to begin again then
+     */
+    public void checkPosition() throws IOException {
+        lock.lock();
+        try {
+            StorePosition stored = store.position();
+            if (isBegun() && !stored.equals(position) && !position.isBefore(stored)) {
+                store.checkPresent();
+                throw wentBack();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private IOException wentBack() {
+        wentBack = true;
+        confirmed = null;
+        return new IOException(
+                store.location() + " has lost what this agent has written to it: its copies are checked");
+    }
+
     /** False before {@link #begin}, and after another agent has begun a history of another volume. */
     public boolean isBegun() {
         return confirmed != null;
@@ -161,6 +242,7 @@ public final class History {
     /** The store's lock is no longer this agent's. */
     public void end() {
         confirmed = null;
+        wentBack = false;
     }
 
     private StoreHistory present() throws IOException {
@@ -192,6 +274,7 @@ public final class History {
         lock.lock();
         try {
             StoreHistory _ = present();
+            checkPosition();
             store.savePosition(next);
             position = next;
         } finally {
@@ -218,6 +301,11 @@ public final class History {
                 confirmed = null;
                 throw new IOException(store.location() + " no longer follows the history of this volume");
             }
+            List<String> tokens = tokens(volume, store);
+            if (tokens.contains(own.token()) && tokens.indexOf(own.token()) < tokens.indexOf(stored.token())) {
+                throw wentBack();
+            }
+            checkPosition();
             write(stored.token(), own.repair(), own.begins(), own.checksSeq());
         } finally {
             lock.unlock();
@@ -227,7 +315,8 @@ public final class History {
     /** @param before the store's token if its history goes on: the volume keeps it, however often this call fails */
     private void write(@Nullable String before, String repair, List<Integer> begins, long checksSeq)
             throws FsException, IOException {
-        String token = HexFormat.of().toHexDigits(host.random().nextLong());
+        String token = HexFormat.of().toHexDigits(host.random().nextLong()) + "." + volume.stableSeq() + "."
+                + Math.max(0, host.clock().wallTime().seconds());
         String tokens = Stream.concat(
                         Stream.of(token),
                         before == null

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.record;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -16,12 +17,20 @@ public record OfflineContents(long version, long size, Timespec mtime) {
     /** The present version, unless the file has changed while blocks were offline. */
     public static OfflineContents of(long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores)
             throws FsException {
+        List<ArchiveRecord> records = records(ino, file, stores);
+        boolean current = records.stream().anyMatch(record -> record.version() == state.version());
+        return of(ino, current ? null : file.record(OfflineVersion.NAME), state, records);
+    }
+
+    /** @param note the file's attribute {@link OfflineVersion#NAME} */
+    public static OfflineContents of(
+            long ino, @Nullable String note, VolumeFile.State state, List<ArchiveRecord> records) {
         OfflineContents present = new OfflineContents(state.version(), state.size(), state.mtime());
-        OfflineContents archived = lastArchived(ino, file, state, stores);
+        OfflineContents archived = lastArchived(state, records);
         if (archived != null && archived.version == state.version()) {
             return present;
         }
-        OfflineVersion noted = OfflineVersion.parse(file.record(OfflineVersion.NAME));
+        OfflineVersion noted = OfflineVersion.parse(note);
         if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
             return present;
         }
@@ -34,11 +43,25 @@ public record OfflineContents(long version, long size, Timespec mtime) {
     /** The latest version that a store has of a file; null if none has any. */
     public static @Nullable OfflineContents lastArchived(
             long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores) throws FsException {
-        OfflineContents archived = null;
+        return lastArchived(state, records(ino, file, stores));
+    }
+
+    private static List<ArchiveRecord> records(long ino, VolumeFile file, List<ArchiveStore> stores)
+            throws FsException {
+        List<ArchiveRecord> records = new ArrayList<>();
         for (ArchiveStore store : stores) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store);
-            if (record != null
-                    && !isBefore(state.version(), record.version())
+            if (record != null) {
+                records.add(record);
+            }
+        }
+        return records;
+    }
+
+    private static @Nullable OfflineContents lastArchived(VolumeFile.State state, List<ArchiveRecord> records) {
+        OfflineContents archived = null;
+        for (ArchiveRecord record : records) {
+            if (!isBefore(state.version(), record.version())
                     && (archived == null || isBefore(archived.version, record.version()))) {
                 archived = new OfflineContents(record.version(), record.size(), record.mtime());
             }

@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
@@ -28,8 +28,8 @@ public final class NamedReleases {
 
     /** @param alone whether it was named by itself: see {@link Releaser#releaseNamed} */
     public void add(String path, long ino, boolean alone) throws FsException, IOException {
-        if (alone || releaser.book() == null) {
-            report(path, alone ? releaser.releaseNamed(ino) : releaser.release(ino, 0));
+        if (alone) {
+            report(path, ino, releaser.releaseNamed(ino));
         } else {
             batch.put(ino, path);
             if (batch.size() == BATCH) {
@@ -40,15 +40,15 @@ public final class NamedReleases {
 
     /** @return whether all that were added are released */
     public boolean finish() throws FsException, IOException {
-        RuleBook book = releaser.book();
-        if (book != null && !batch.isEmpty()) {
-            List<RuledFile> files = book.find(List.copyOf(batch.keySet())).inodes();
+        if (!batch.isEmpty()) {
+            List<FileStatus> files = releaser.statuses().read(List.copyOf(batch.keySet()));
             List<Releaser.Result> results = releaser.releaseAll(files, _ -> 0, Long.MAX_VALUE);
             for (int i = 0; i < results.size(); i++) {
-                report(Objects.requireNonNull(batch.remove(files.get(i).ino())), results.get(i));
+                long ino = files.get(i).ino();
+                report(Objects.requireNonNull(batch.remove(ino)), ino, results.get(i));
             }
             for (Map.Entry<Long, String> goneOrDamaged : batch.entrySet()) {
-                report(goneOrDamaged.getValue(), releaser.release(goneOrDamaged.getKey(), 0));
+                report(goneOrDamaged.getValue(), goneOrDamaged.getKey(), releaser.release(goneOrDamaged.getKey(), 0));
             }
             batch.clear();
             log.progress("released " + Counted.of(log.get(AgentCount.FILES_RELEASED), "file"));
@@ -56,18 +56,30 @@ public final class NamedReleases {
         return complete;
     }
 
-    private void report(String path, Releaser.Result result) {
-        String problem = switch (result.outcome()) {
-            case RELEASED, NOTHING -> null;
-            case REFUSED -> ""; // the releaser has said why
-            case NOT_ARCHIVED -> "its present version is not archived";
-            case KEPT -> "it is being staged";
-            case EXECUTED -> "it is being executed";
-            case CHANGED -> "it is being changed";
-            case NEVER -> "its rule keeps it online: see 'scoutfs archive explain'";
-            case PINNED -> "it is pinned: see 'scoutfs archive unpin'";
-            case WRONG_SUM -> "its copy does not have the SHA-256 that was given for it";
-        };
+    /** Names the stores that lack a file which others have. */
+    private String whereNot(long ino) throws FsException {
+        FileStatus file = releaser.statuses().read(ino);
+        return file == null || file.copies().isEmpty() || file.lacking().isEmpty()
+                ? ""
+                : file.lacking().stream()
+                        .map(releaser.stores()::shown)
+                        .collect(Collectors.joining(" and ", " in ", ""));
+    }
+
+    private void report(String path, long ino, Releaser.Result result) throws FsException {
+        String problem =
+                switch (result.outcome()) {
+                    case RELEASED, NOTHING -> null;
+                    case REFUSED -> ""; // the releaser has said why
+                    case NOT_ARCHIVED -> "its present version is not archived" + whereNot(ino);
+                    case STORE_DOWN -> "one of its stores does not answer";
+                    case KEPT -> "it is being staged";
+                    case EXECUTED -> "it is being executed";
+                    case CHANGED -> "it is being changed";
+                    case NEVER -> "its rule keeps it online: see 'scoutfs archive explain'";
+                    case PINNED -> "it is pinned: see 'scoutfs archive unpin'";
+                    case WRONG_SUM -> "its copy does not have the SHA-256 that was given for it";
+                };
         complete &= problem == null;
         if (problem != null && !problem.isEmpty()) {
             log.problem(path + ": " + problem);

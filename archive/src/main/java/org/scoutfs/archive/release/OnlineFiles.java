@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.rules.AgeClass;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
@@ -181,9 +182,12 @@ public final class OnlineFiles {
         return freed;
     }
 
-    private long release(List<Long> inos, ToLongFunction<Rule> keep, long bytes, Predicate<RuledFile> wanted)
+    private long release(List<Long> inos, ToLongFunction<Rule> keep, long bytes, Predicate<FileStatus> wanted)
             throws FsException, IOException {
-        List<RuledFile> files = book.find(inos.stream().distinct().toList()).inodes().stream()
+        List<FileStatus> files = releaser
+                .statuses()
+                .read(inos.stream().distinct().toList())
+                .stream()
                 .filter(file -> file.state().online() > 0 && wanted.test(file))
                 .toList();
         if (!files.isEmpty() && !usesLoaded) {

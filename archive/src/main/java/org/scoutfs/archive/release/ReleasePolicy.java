@@ -9,15 +9,8 @@ import org.scoutfs.archive.volume.Volume;
  * @param highPercent if the data device is fuller than this; above 100: never
  * @param lowPercent the least recently used are released until it is this full
  * @param keepSeconds even then, files that were archived or staged within this time stay
- * @param suspended nothing is released, whatever rules and users ask for
  */
-public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds, boolean suspended) {
-    public ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds) {
-        this(afterSeconds, highPercent, lowPercent, keepSeconds, false);
-    }
-
-    /** While a store is away. */
-    public static final ReleasePolicy SUSPENDED = new ReleasePolicy(-1, 101, 101, 0, true);
+public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds) {
 
     /** Nothing but what rules and users ask for. */
     public static final ReleasePolicy NEVER = new ReleasePolicy(-1, 101, 101, 0);

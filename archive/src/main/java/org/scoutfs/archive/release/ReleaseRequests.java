@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.error.FsException;
@@ -61,16 +61,16 @@ public final class ReleaseRequests {
         if (batch.size() == BATCH) {
             round.add(batch.getLast().next());
         }
-        List<RuledFile> files = book
-                .find(batch.stream().map(Marked::ino).distinct().toList())
-                .inodes()
+        List<FileStatus> files = releaser
+                .statuses()
+                .read(batch.stream().map(Marked::ino).distinct().toList())
                 .stream()
                 .filter(file -> !file.facts().marks(IndexMark.Kind.RELEASE).isEmpty())
                 .toList();
         List<Releaser.Result> results = releaser.releaseAll(files, _ -> 0, Long.MAX_VALUE);
         List<AttributeChange> changes = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
-            RuledFile file = files.get(i);
+            FileStatus file = files.get(i);
             Releaser.Outcome outcome = results.get(i).outcome();
             FailureMark failure = failure(file, outcome);
             if (failure != null) {
@@ -86,7 +86,7 @@ public final class ReleaseRequests {
     }
 
     /** Null if the request is done, or goes on waiting. */
-    private static @Nullable FailureMark failure(RuledFile file, Releaser.Outcome outcome) {
+    private static @Nullable FailureMark failure(FileStatus file, Releaser.Outcome outcome) {
         return switch (outcome) {
             case NEVER -> FailureMark.NEVER_RELEASED;
             case PINNED -> FailureMark.PINNED;
@@ -94,7 +94,7 @@ public final class ReleaseRequests {
             case WRONG_SUM -> FailureMark.WRONG_SUM;
             case REFUSED -> FailureMark.RELEASE_REFUSED;
             case NOT_ARCHIVED -> file.facts().attribute(GivenSum.WRONG_MARK) == null ? null : FailureMark.WRONG_SUM;
-            case RELEASED, NOTHING, KEPT, CHANGED -> null;
+            case RELEASED, NOTHING, KEPT, CHANGED, STORE_DOWN -> null;
         };
     }
 }

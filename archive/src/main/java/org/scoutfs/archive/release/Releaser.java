@@ -1,29 +1,44 @@
 package org.scoutfs.archive.release;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.GivenSum;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.rules.RuledFile;
+import org.scoutfs.archive.rules.Stub;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.RewrittenObjectException;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.AttributeChange;
-import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
-import org.scoutfs.host.HostClock;
 
 /**
  * Releases files that are due and whose present version is in all stores of their rule. Whether a file is due is
@@ -34,19 +49,21 @@ public final class Releaser {
     /** A file that is being executed or staged is checked again so much later. */
     static final long IN_USE_SECONDS = 60;
 
-    private static final int MARKS_TOGETHER = 64;
+    /** Small files with so many bytes in all are checked together. */
+    private static final long BATCH_BYTES = 8 << 20;
 
+    private final ArchiveContext context;
     private final Volume volume;
-    private final List<ArchiveStore> stores;
-    private final LongPredicate isStaging;
-    private final HostClock clock;
+    private final StoreSet stores;
     private final AgentLog log;
-    private final BooleanSupplier stop;
+    private final FileStatuses statuses;
+    private final LongPredicate isStaging;
     private final boolean dryRun;
-    private final SingleReleases single;
-    private final SmallReleases small;
-    private final List<AttributeChange> unmarked = new ArrayList<>();
-    private @Nullable RuleBook book;
+    private final CopyCheck check;
+    private final Refusals refusals;
+
+    /** The stores that were reported as down, and have not answered since. */
+    private final Set<Long> reportedDown = new HashSet<>();
 
     /** What became of one file. */
     public enum Outcome {
@@ -57,6 +74,8 @@ public final class Releaser {
         KEPT,
         /** Its present version is not archived. */
         NOT_ARCHIVED,
+        /** One of its stores does not answer. The log says which. */
+        STORE_DOWN,
         /** Its rule keeps it online. */
         NEVER,
         PINNED,
@@ -76,7 +95,7 @@ public final class Releaser {
      */
     public record Result(Outcome outcome, long blocks, long keptSeconds) {
         boolean isPostponed() {
-            return outcome == Outcome.KEPT || outcome == Outcome.EXECUTED;
+            return outcome == Outcome.KEPT || outcome == Outcome.EXECUTED || outcome == Outcome.STORE_DOWN;
         }
 
         static Result of(Outcome outcome) {
@@ -88,28 +107,17 @@ public final class Releaser {
         }
     }
 
-    /**
-     * @param stores all of which have to have a file before it may go
-     * @param isStaging whether a file, by inode number, is being staged just now
-     */
-    public Releaser(
-            Volume volume,
-            List<ArchiveStore> stores,
-            LongPredicate isStaging,
-            HostClock clock,
-            AgentLog log,
-            BooleanSupplier stop,
-            boolean dryRun) {
-        this.volume = volume;
-        this.stores = List.copyOf(stores);
+    /** @param isStaging whether a file, by inode number, is being staged just now */
+    public Releaser(ArchiveContext context, LongPredicate isStaging, boolean dryRun) {
+        this.context = context;
+        this.volume = context.volume();
+        this.stores = context.stores();
+        this.log = context.log();
+        this.statuses = new FileStatuses(context);
         this.isStaging = isStaging;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
         this.dryRun = dryRun;
-        CopyCheck check = new CopyCheck(volume, clock, stop);
-        this.single = new SingleReleases(volume, this.stores, check, clock, log, stop, dryRun);
-        this.small = new SmallReleases(volume, check, stop);
+        this.check = new CopyCheck(context);
+        this.refusals = new Refusals(context);
     }
 
     /** For a volume without indexes. */
@@ -117,20 +125,34 @@ public final class Releaser {
         return new ReleaseWalk(volume, this, log);
     }
 
-    boolean isStopped() {
-        return stop.getAsBoolean();
+    public FileStatuses statuses() {
+        return statuses;
     }
 
-    /** Reads when files were staged by other processes. */
+    StoreSet stores() {
+        return stores;
+    }
+
+    boolean isStopped() {
+        return context.isStopped();
+    }
+
+    /** Reads when files were staged by other processes. Each store has all that, so one that is down is left out. */
     public void loadUses() throws IOException {
-        for (ArchiveStore store : stores) {
-            store.uses().load();
+        for (ArchiveStore store : stores.all()) {
+            try {
+                if (!stores.isDown(store)) {
+                    stores.run(store, store.uses()::load);
+                }
+            } catch (IOException e) {
+                requireOthers(e);
+            }
         }
     }
 
     /** Withdraws the reports of files that were refused and are gone or released. */
-    public void removeObsoleteReports() throws FsException {
-        single.removeObsoleteReports();
+    public void removeObsoleteReports() {
+        refusals.removeObsolete();
     }
 
     /**
@@ -150,26 +172,14 @@ public final class Releaser {
     }
 
     private Result release(long ino, long keepSeconds, boolean named) throws FsException, IOException {
-        RuleBook rules = book();
-        if (rules == null) {
-            return release(ino, Rule.DEFAULT, keepSeconds, named);
-        }
-        RuledFile file = rules.find(ino);
+        FileStatus file = statuses.read(ino);
         if (file == null) {
             return volume.isOpenable(ino)
-                    ? single.refuse(ino, "its attributes cannot be read", true)
+                    ? refusals.refuse(ino, "its attributes cannot be read", true)
                     : Result.of(Outcome.NOTHING);
         }
         return releaseAll(List.of(file), _ -> keepSeconds, Long.MAX_VALUE, named)
                 .getFirst();
-    }
-
-    /** Null on a volume without rules. */
-    public @Nullable RuleBook book() throws FsException {
-        if (book == null) {
-            book = RuleBook.of(volume, log);
-        }
-        return book;
     }
 
     /**
@@ -178,130 +188,275 @@ public final class Releaser {
      * @param keep how long a file of a rule stays after its last use, or {@link Rule#NEVER}
      * @param bytes it ends with the file by which so many are due
      * @return what became of the files, as far as it came
+     * @throws IOException if no store answers
      */
-    public List<Result> releaseAll(List<RuledFile> files, ToLongFunction<Rule> keep, long bytes)
+    public List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes)
             throws FsException, IOException {
         return releaseAll(files, keep, bytes, false);
     }
 
-    private List<Result> releaseAll(List<RuledFile> files, ToLongFunction<Rule> keep, long bytes, boolean named)
+    private List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes, boolean named)
             throws FsException, IOException {
         Map<Long, Result> results = new HashMap<>();
-        List<RuledFile> due = new ArrayList<>();
+        List<FileStatus> batch = new ArrayList<>();
+        long batchBytes = 0;
         int seen = 0;
         for (long dueBytes = 0; seen < files.size() && dueBytes < bytes; seen++) {
-            RuledFile file = files.get(seen);
+            FileStatus file = files.get(seen);
             Result held = held(file, keep.applyAsLong(file.rule()));
-            if (held == null) {
-                due.add(file);
-                dueBytes += file.rule().stub().freedBlocks(file.state()) * VolumeFile.BLOCK;
-            } else {
-                results.put(file.ino(), held);
+            if (held != null || refusals.holdsFor(file)) {
+                results.put(file.ino(), held != null ? held : Result.of(Outcome.REFUSED));
+                continue;
+            }
+            dueBytes += freedBlocks(file) * VolumeFile.BLOCK;
+            batch.add(file);
+            batchBytes += Math.min(BATCH_BYTES, file.state().size());
+            if (batchBytes >= BATCH_BYTES) {
+                release(batch, named, results);
+                batch.clear();
+                batchBytes = 0;
             }
         }
-        if (!dryRun && due.size() > 1) {
-            for (RuledFile file : small.release(
-                    due.stream().filter(one -> !single.wasRefused(one.ino())).toList(), stores, this::unchanged)) {
-                results.put(file.ino(), single.released(file.ino(), file.state().online()));
-                unmark(file);
-            }
-        }
-        for (RuledFile file : due) {
-            if (!results.containsKey(file.ino())) {
-                Result result = isStopped() ? Result.kept(0) : release(file.ino(), file.rule(), 0, named);
-                results.put(file.ino(), result);
-                if (result.outcome == Outcome.RELEASED) {
-                    unmark(file);
-                }
-            }
-            flushMarks(MARKS_TOGETHER);
-        }
-        flushMarks(1);
+        release(batch, named, results);
         return files.subList(0, seen).stream()
                 .map(file -> Objects.requireNonNull(results.get(file.ino())))
                 .toList();
     }
 
-    /** If it is staged before its next review, the old time of use must not make it due at once. */
-    private void unmark(RuledFile file) {
-        if (!dryRun) {
-            file.facts()
-                    .marks(IndexMark.Kind.ONLINE)
-                    .forEach(mark -> unmarked.add(AttributeChange.remove(file.ino(), mark)));
-        }
+    private static long freedBlocks(FileStatus file) {
+        return file.rule().stub().freedBlocks(file.state());
     }
 
-    private void flushMarks(int atLeast) throws FsException {
-        if (unmarked.size() >= atLeast) {
-            RuleBook rules = Objects.requireNonNull(book);
-            List<AttributeChange> changes = List.copyOf(unmarked);
-            unmarked.clear();
-            rules.indexes().change(changes, rules::failed);
-        }
-    }
-
-    /** Why a file is not due, by its facts and its rule; null if it is. */
-    private @Nullable Result held(RuledFile file, long keepSeconds) {
-        VolumeFile.State state = file.state();
-        long now = clock.wallTime().seconds();
-        if (!state.regular() || state.size() == 0 || file.rule().stub().freedBlocks(state) == 0) {
+    /** Returns why a file is not due, by its status alone; null if it is. */
+    private @Nullable Result held(FileStatus file, long keepSeconds) {
+        long now = context.nowSeconds();
+        if (!file.hasContents() || freedBlocks(file) == 0) {
             return Result.of(Outcome.NOTHING);
         }
         if (!file.rule().releases() || keepSeconds == Rule.NEVER) {
             return Result.of(Outcome.NEVER);
         }
-        if (file.pinnedUntil() > now) {
+        if (file.ruled().pinnedUntil() > now) {
             return Result.of(Outcome.PINNED);
         }
         if (isStaging.test(file.ino())
                 || !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
             return Result.kept(IN_USE_SECONDS);
         }
-        List<ArchiveStore> needed = file.rule().among(stores);
-        for (ArchiveStore store : needed == null ? List.<ArchiveStore>of() : needed) {
-            ArchiveRecord record = ArchiveRecord.of(file.facts(), store);
-            if (record == null || !record.covers(state)) {
+        if (!file.isInAllStores()) {
+            return Result.of(Outcome.NOT_ARCHIVED);
+        }
+        if (file.hasWrongSum()) {
+            return Result.of(Outcome.WRONG_SUM);
+        }
+        long left = keepSeconds > 0 ? file.ruled().lastUse(stores.all(), now) + keepSeconds - now : 0;
+        return left > 0 ? Result.kept(left) : heldByStore(file);
+    }
+
+    private @Nullable Result heldByStore(FileStatus file) {
+        for (long id : file.wanted()) {
+            ArchiveStore store = stores.store(id);
+            IOException down = store == null ? stores.whyMissing(id) : stores.whyDown(store);
+            if (down != null) {
+                return storeDown(id, down);
+            }
+            if (store == null || file.current(store) == null) {
                 return Result.of(Outcome.NOT_ARCHIVED);
             }
-            if (GivenSum.differs(file.facts().attribute(FileFacts.GIVEN_SUM), record)) {
-                return Result.of(Outcome.WRONG_SUM);
+        }
+        return null;
+    }
+
+    private Result storeDown(long store, IOException why) {
+        if (reportedDown.add(store)) {
+            log.problem("files that need a store which does not answer are not released: " + Reason.of(why));
+        }
+        return new Result(Outcome.STORE_DOWN, 0, IN_USE_SECONDS);
+    }
+
+    /** The failure of the only store ends the work. With several, files that do not need that one go on. */
+    private void requireOthers(IOException why) throws IOException {
+        if (stores.all().size() == 1
+                || why instanceof InterruptedIOException
+                        && Thread.currentThread().isInterrupted()) {
+            throw why;
+        }
+    }
+
+    private void release(List<FileStatus> batch, boolean named, Map<Long, Result> results)
+            throws FsException, IOException {
+        SmallReadBack read = new SmallReadBack();
+        if (!dryRun && !isStopped()) {
+            read.read(context, check, batch);
+        }
+        List<FileStatus> checked = new ArrayList<>();
+        for (FileStatus file : batch) {
+            Result unsafe = isStopped() ? Result.kept(0) : guarded(file, () -> check(file, read, named));
+            if (unsafe == null) {
+                checked.add(file);
+            } else {
+                results.put(file.ino(), unsafe);
             }
         }
-        long left = keepSeconds > 0 ? file.lastUse(stores, now) + keepSeconds - now : 0;
-        return needed == null || needed.isEmpty()
-                ? Result.of(Outcome.NOT_ARCHIVED)
-                : left > 0 ? Result.kept(left) : null;
+        free(stillDue(checked, results), results);
     }
 
-    /** Those that still have their rules, and nothing that keeps them: a check may take hours. */
-    private List<RuledFile> unchanged(List<RuledFile> files) throws FsException {
-        Map<Long, RuledFile> before = new HashMap<>();
-        files.forEach(file -> before.put(file.ino(), file));
-        return Objects.requireNonNull(book)
-                .find(files.stream().map(RuledFile::ino).toList())
-                .inodes()
-                .stream()
-                .filter(now -> now.rule()
-                                .equals(Objects.requireNonNull(before.get(now.ino()))
-                                        .rule())
-                        && held(now, 0) == null)
-                .map(now -> Objects.requireNonNull(before.get(now.ino())))
-                .toList();
+    @FunctionalInterface
+    private interface FileStep {
+        @Nullable
+        Result run() throws FsException, IOException, InterruptedException;
     }
 
-    private Result release(long ino, Rule rule, long keepSeconds, boolean named) throws FsException, IOException {
-        return isStaging.test(ino)
-                ? Result.kept(IN_USE_SECONDS)
-                : single.release(ino, new SingleReleases.Terms(rule, keepSeconds, named, () -> heldNow(ino, rule)));
+    /** Turns what the volume says of one file into a result. */
+    private @Nullable Result guarded(FileStatus file, FileStep step) throws FsException, IOException {
+        try {
+            return step.run();
+        } catch (FsException e) {
+            if (!volume.isAlive()) {
+                throw e;
+            }
+            return switch (e.errno()) {
+                case ESTALE -> Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING);
+                case ENOENT -> Result.of(Outcome.NOTHING);
+                case ETXTBSY -> new Result(Outcome.EXECUTED, 0, IN_USE_SECONDS);
+                default -> refusals.refuse(file.ino(), Failures.line(e), true);
+            };
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while " + volume.name(file.ino()) + " was checked");
+        }
     }
 
-    /** As {@link #unchanged}, for one file: null if it is still due. */
-    private @Nullable Result heldNow(long ino, Rule rule) throws FsException {
-        if (book == null) {
+    /** Returns null if the file may go. */
+    private @Nullable Result check(FileStatus file, SmallReadBack read, boolean named)
+            throws FsException, IOException, InterruptedException {
+        Result held = heldByStore(file);
+        Set<ObjectName> compared = new HashSet<>();
+        for (ArchiveStore store : stores.all()) {
+            if (held != null || !file.wanted().contains(store.id())) {
+                continue;
+            }
+            ArchiveRecord record = Objects.requireNonNull(file.current(store));
+            try {
+                if (dryRun) {
+                    stores.call(store, () -> store.inspect(record.place()));
+                    continue;
+                }
+                check.requireSound(file, store, record, read);
+                reportedDown.remove(store.id());
+                VolumeFile.Range differs =
+                        compared.add(record.object()) ? check.firstDifference(file, store, record, read) : null;
+                held = differs == null ? null : differs(file, differs, named);
+            } catch (ObjectException e) {
+                held = unsound(file, store, record, e);
+            } catch (IOException e) {
+                requireOthers(e);
+                held = storeDown(store.id(), e);
+            }
+        }
+        return held == null && isStopped() ? Result.kept(0) : held;
+    }
+
+    private Result unsound(FileStatus file, ArchiveStore store, ArchiveRecord record, ObjectException why) {
+        if (!dryRun) {
+            DamagedCopies.note(volume, store, record, why);
+        }
+        if (!(why instanceof UnreadableObjectException || why instanceof RewrittenObjectException)) {
+            refusals.remember(file, new Copy(store, record.place()));
+        }
+        return refusals.refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
+    }
+
+    private @Nullable Result differs(FileStatus file, VolumeFile.Range bytes, boolean named) throws FsException {
+        try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
+            if (open.state().version() != file.facts().version()) {
+                return Result.of(Outcome.CHANGED);
+            }
+        }
+        String what = "bytes %d to %d on the data device are not those that were archived at this version"
+                .formatted(bytes.from(), bytes.to() - 1);
+        if (named) {
+            log.problem(volume.name(file.ino()) + ": " + what + "; it gets the archived ones");
             return null;
         }
-        RuledFile latest = book.find(ino);
-        Result held = latest == null ? null : held(latest, 0);
-        return held != null || latest != null && latest.rule().equals(rule) ? held : Result.of(Outcome.CHANGED);
+        refusals.remember(file, null);
+        return refusals.refuse(
+                file.ino(),
+                what + ", as after a power failure or damage: to keep them, copy the file; to get the archived ones,"
+                        + " name it to 'scoutfs archive release'",
+                true);
+    }
+
+    /**
+     * Returns the files that still have their rules and versions, and nothing that keeps them: a check may take hours.
+     */
+    private List<FileStatus> stillDue(List<FileStatus> checked, Map<Long, Result> results) throws FsException {
+        Map<Long, FileStatus> latest = new HashMap<>();
+        statuses.read(checked.stream().map(FileStatus::ino).toList()).forEach(file -> latest.put(file.ino(), file));
+        List<FileStatus> due = new ArrayList<>();
+        for (FileStatus file : checked) {
+            FileStatus now = latest.get(file.ino());
+            Result held = now == null
+                    ? Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING)
+                    : now.facts().version() != file.facts().version() ? Result.of(Outcome.CHANGED) : held(now, 0);
+            if (held == null && Objects.requireNonNull(now).rule().equals(file.rule())) {
+                due.add(file);
+            } else {
+                results.put(file.ino(), held != null ? held : Result.of(Outcome.CHANGED));
+            }
+        }
+        return due;
+    }
+
+    /** The volume compares each version once more. */
+    private void free(List<FileStatus> files, Map<Long, Result> results) throws FsException, IOException {
+        List<FileRequest.Item> small = files.stream()
+                .filter(file -> !dryRun
+                        && SmallReadBack.isSmall(file.state())
+                        && file.rule().stub().equals(Stub.NONE))
+                .map(file -> new FileRequest.Item(file.ino(), file.facts().version(), new byte[0]))
+                .toList();
+        Set<Long> together = small.size() < 2 ? Set.of() : volume.releaseFiles(small);
+        List<AttributeChange> unmarked = new ArrayList<>();
+        for (FileStatus file : files) {
+            Result result = together.contains(file.ino())
+                    ? counted(file)
+                    : Objects.requireNonNull(guarded(file, () -> freeAlone(file)));
+            results.put(file.ino(), result);
+            if (result.outcome == Outcome.RELEASED && !dryRun) {
+                // If it is staged before its next review, the old time of use must not make it due at once.
+                file.facts()
+                        .marks(IndexMark.Kind.ONLINE)
+                        .forEach(mark -> unmarked.add(AttributeChange.remove(file.ino(), mark)));
+            }
+        }
+        RuleBook book = statuses.book();
+        if (book != null && !unmarked.isEmpty()) {
+            book.indexes().change(unmarked, book::failed);
+        }
+    }
+
+    private Result freeAlone(FileStatus file) throws FsException {
+        VolumeFile.State state = file.state();
+        if (dryRun) {
+            log.plain("would release " + volume.name(file.ino()) + ", " + freedBlocks(file) * VolumeFile.BLOCK
+                    + " bytes");
+            return new Result(Outcome.RELEASED, freedBlocks(file), 0);
+        }
+        try (VolumeFile open = volume.open(file.ino(), Volume.Access.WRITE)) {
+            if (file.rule().stub().equals(Stub.NONE)) {
+                open.release(state.version());
+            } else {
+                open.release(state.version(), file.rule().stub().released(state.size()));
+            }
+        }
+        return counted(file);
+    }
+
+    private Result counted(FileStatus file) {
+        log.count(AgentCount.FILES_RELEASED, 1);
+        log.count(AgentCount.BYTES_RELEASED, freedBlocks(file) * VolumeFile.BLOCK);
+        log.troubles().over(ArchiveTrouble.RELEASING, file.ino());
+        return new Result(Outcome.RELEASED, freedBlocks(file), 0);
     }
 }

@@ -20,12 +20,16 @@ public final class AgentTroubles {
     @GuardedBy("this")
     private final Map<ArchiveTrouble, Map<Long, String>> now = new EnumMap<>(ArchiveTrouble.class);
 
+    /** Why the tasks of each store fail. */
+    @GuardedBy("this")
+    private final Map<Long, Map<String, String>> stores = new LinkedHashMap<>();
+
     /** Files that wait for a restore from cold storage. That needs no administrator. */
     @GuardedBy("this")
     private final Map<Long, String> cold = new LinkedHashMap<>();
 
     /**
-     * @param ino of the file, or id of the store
+     * @param ino of the file
      * @param what the file's name, and why: a phrase for people
      */
     public synchronized void report(ArchiveTrouble trouble, long ino, String what) {
@@ -34,12 +38,24 @@ public final class AgentTroubles {
 
     private static void put(Map<Long, String> files, long ino, String what) {
         if (files.size() < FILES_MAX || files.containsKey(ino)) {
-            files.put(ino, what.replace('\n', ' ').replace('\r', ' '));
+            files.put(ino, oneLine(what));
         }
     }
 
-    public synchronized void storeFails(long store, String why) {
-        report(ArchiveTrouble.STORE, store, why);
+    /** @param task which of the tasks that work for the store has failed */
+    public synchronized void storeFails(long store, String task, String why) {
+        stores.computeIfAbsent(store, _ -> new LinkedHashMap<>()).put(task, oneLine(why));
+    }
+
+    public synchronized void storeWorks(long store, String task) {
+        Map<String, String> tasks = stores.get(store);
+        if (tasks != null && tasks.remove(task) != null && tasks.isEmpty()) {
+            stores.remove(store);
+        }
+    }
+
+    private static String oneLine(String text) {
+        return text.replace('\n', ' ').replace('\r', ' ');
     }
 
     public synchronized void over(ArchiveTrouble trouble, long ino) {
@@ -53,7 +69,7 @@ public final class AgentTroubles {
         now.remove(trouble);
     }
 
-    /** The files, or stores, that have a trouble. */
+    /** The files that have a trouble. */
     public synchronized List<Long> of(ArchiveTrouble trouble) {
         return List.copyOf(now.getOrDefault(trouble, Map.of()).keySet());
     }
@@ -79,18 +95,17 @@ public final class AgentTroubles {
     /** As the other, for the status in one store: without the failures of other stores. */
     public synchronized String lines(LongPredicate ofStore) {
         StringBuilder text = new StringBuilder();
-        now.forEach((trouble, all) -> {
-            boolean stores = trouble == ArchiveTrouble.STORE;
-            Map<Long, String> files = new LinkedHashMap<>(all);
-            files.keySet().removeIf(key -> stores && !ofStore.test(key));
-            if (files.isEmpty()) {
-                return;
-            }
-            String summary = summary(files.values().iterator().next(), files.size(), stores ? "failure" : "file");
-            text.append(trouble.line()).append(' ').append(summary).append('\n');
-            if (!stores) {
-                list(text, trouble.word(), files);
-            }
+        List<String> failures = stores.entrySet().stream()
+                .filter(store -> ofStore.test(store.getKey()))
+                .flatMap(store -> store.getValue().values().stream())
+                .toList();
+        if (!failures.isEmpty()) {
+            text.append(ArchiveTrouble.STORE.line() + " " + summary(failures.getFirst(), failures.size(), "failure")
+                    + "\n");
+        }
+        now.forEach((trouble, files) -> {
+            text.append(trouble.line() + " " + summary(files.values().iterator().next(), files.size(), "file") + "\n");
+            list(text, trouble.word(), files);
         });
         if (!cold.isEmpty()) {
             list(text, "cold", cold);

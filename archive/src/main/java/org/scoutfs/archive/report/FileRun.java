@@ -94,12 +94,18 @@ public final class FileRun {
             }
             why = Failures.line(e);
         }
-        failed.incrementAndGet();
-        log.problem((path == null ? volume.name(ino) : path) + ": " + why);
+        fail(ino, path, why);
         return false;
     }
 
-    private synchronized void addCold(String object, List<Long> inos) {
+    /** Names and counts a file that has failed. */
+    public void fail(long ino, @Nullable String path, String why) {
+        failed.incrementAndGet();
+        log.problem((path == null ? volume.name(ino) : path) + ": " + why);
+    }
+
+    /** Lets files wait for the restore of an object. */
+    public synchronized void addCold(String object, List<Long> inos) {
         cold.computeIfAbsent(object, _ -> new ArrayList<>()).addAll(inos);
         coldFiles += inos.size();
     }

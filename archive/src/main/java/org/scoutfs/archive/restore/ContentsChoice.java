@@ -2,6 +2,7 @@ package org.scoutfs.archive.restore;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,8 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.RewrittenObjectException;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
@@ -36,7 +39,7 @@ public final class ContentsChoice {
                     copy -> copy.record.version(), (a, b) -> Long.compareUnsigned(b, a))
             .thenComparing(Copy::interim);
 
-    private final List<ArchiveStore> stores;
+    private final StoreSet stores;
     private final Set<Key> unreadable = new HashSet<>();
     private final Set<ArchiveStore> down = new HashSet<>();
     private final Map<ArchiveStore, Set<Long>> noted = new HashMap<>();
@@ -64,8 +67,8 @@ public final class ContentsChoice {
         }
     }
 
-    ContentsChoice(List<ArchiveStore> stores) {
-        this.stores = List.copyOf(stores);
+    ContentsChoice(StoreSet stores) {
+        this.stores = stores;
     }
 
     /** Whether an attribute is a record or an interim copy, of any store. */
@@ -83,25 +86,23 @@ public final class ContentsChoice {
     public static Stored stored(long ino, CatalogInode inode) {
         ArchiveRecord latest = null;
         boolean interim = false;
-        for (CatalogInode.Xattr xattr : inode.xattrs()) {
-            ArchiveRecord record = isRecord(xattr) ? ArchiveRecord.parse(NameText.decode(xattr.value())) : null;
-            if (record == null || record.object().ino() != ino) {
-                continue;
-            }
-            if (!isInterim(xattr) && record.covers(inode.item())) {
+        for (Map.Entry<ArchiveRecord, Boolean> copy :
+                ArchiveRecord.all(ino, inode).entrySet()) {
+            ArchiveRecord record = copy.getKey();
+            if (!copy.getValue() && record.covers(inode.item())) {
                 return Stored.ARCHIVED;
             }
             int order = latest == null ? 1 : Long.compareUnsigned(record.version(), latest.version());
             if (order > 0 || order == 0 && interim) {
                 latest = record;
-                interim = isInterim(xattr);
+                interim = copy.getValue();
             }
         }
         return interim && inode.item().size() != 0 ? Stored.INTERIM : Stored.NOT;
     }
 
-    /** Null for a regular file of which the stores have not exactly these contents. Asks no store. */
-    public static @Nullable Choice exact(List<ArchiveStore> stores, long ino, CatalogInode inode) {
+    /** Null for a regular file of which the stores have not exactly these contents. */
+    public static @Nullable Choice exact(StoreSet stores, long ino, CatalogInode inode) throws IOException {
         Choice chosen = DirentType.REGULAR.isOf(inode.item().mode())
                 ? new ContentsChoice(stores).choose(ino, inode)
                 : new Choice(Outcome.EXACT, inode, List.of());
@@ -116,11 +117,11 @@ public final class ContentsChoice {
      * As {@link #choose}, after asking the stores which copies are there. That costs a request for each, so it is done
      * only where the answer can change the choice.
      */
-    Choice inspect(long ino, CatalogInode inode) {
+    Choice inspect(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = copies(ino, inode);
         // The prune of one store keeps nothing for the states of another, whose own copy may be the one that is
         // lacking.
-        boolean matters = copies.size() < stores.size()
+        boolean matters = copies.size() < stores.all().size()
                 || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
         for (Copy copy : copies) {
             if (unreadable.size() < MAX_UNREADABLE && isUnreadable(ino, copy, matters)) {
@@ -159,8 +160,8 @@ public final class ContentsChoice {
         }
     }
 
-    /** Asks no store, so the answer stays that of {@link #inspect}. */
-    Choice choose(long ino, CatalogInode inode) {
+    /** Inspects no copy, so the answer stays that of {@link #inspect}. */
+    Choice choose(long ino, CatalogInode inode) throws IOException {
         return choose(ino, inode, copies(ino, inode));
     }
 
@@ -172,6 +173,11 @@ public final class ContentsChoice {
         Copy best = sound != null
                 ? sound
                 : copies.stream().filter(copy -> !copy.interim).findFirst().orElse(null);
+        ArchiveRecord absent = absent(ino, inode);
+        if (absent != null && (sound == null || Long.compareUnsigned(absent.version(), sound.record.version()) > 0)) {
+            return new Choice(
+                    Outcome.ABSENT, withContents(inode, absent, true, recordsOf(ino, inode, absent)), List.of());
+        }
         if (best == null) {
             return empty(inode);
         }
@@ -180,22 +186,38 @@ public final class ContentsChoice {
                 ? Outcome.DAMAGED
                 : exact ? Outcome.EXACT : best.interim ? Outcome.INTERIM : Outcome.EARLIER_VERSION;
         List<Copy> same = copies.stream().filter(best::hasContentsOf).toList();
-        List<CatalogInode.Xattr> xattrs = xattrs(ino, inode, best);
-        if (exact) {
-            return new Choice(outcome, withRemaining(inode, xattrs), same);
+        return new Choice(
+                outcome, withContents(inode, best.record, !best.interim, xattrs(ino, inode, best, same)), same);
+    }
+
+    /** Returns the latest record in a store that cannot be opened now; null if there is none. */
+    private @Nullable ArchiveRecord absent(long ino, CatalogInode inode) {
+        return stores.missing().isEmpty()
+                ? null
+                : ArchiveRecord.all(ino, inode).entrySet().stream()
+                        .filter(copy -> !copy.getValue())
+                        .map(Map.Entry::getKey)
+                        .filter(record -> stores.whyMissing(record.store()) != null && isPossible(record, inode.item()))
+                        .max((a, b) -> Long.compareUnsigned(a.version(), b.version()))
+                        .orElse(null);
+    }
+
+    private static CatalogInode withContents(
+            CatalogInode inode, ArchiveRecord record, boolean mayBeExact, List<CatalogInode.Xattr> xattrs) {
+        if (mayBeExact && record.covers(inode.item())) {
+            return withRemaining(inode, xattrs);
         }
         InodeItem item = inode.item().copy();
-        item.setSize(best.record.size());
-        item.setDataVersion(best.record.version());
-        item.setMtime(best.record.mtime());
-        return new Choice(outcome, inode.withItem(item).withXattrs(xattrs).withoutHoles(), same);
+        item.setSize(record.size());
+        item.setDataVersion(record.version());
+        item.setMtime(record.mtime());
+        return inode.withItem(item).withXattrs(xattrs).withoutHoles();
     }
 
     /** None if it is empty: what it held before that does not come back. */
-    private List<Copy> copies(long ino, CatalogInode inode) {
+    private List<Copy> copies(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = new ArrayList<>();
-        InodeItem item = inode.item();
-        for (ArchiveStore store : stores) {
+        for (ArchiveStore store : stores.all()) {
             ArchiveRecord record = ArchiveRecord.of(ino, inode, store);
             if (record != null) {
                 copies.add(new Copy(store, record, false));
@@ -205,20 +227,53 @@ public final class ContentsChoice {
                 copies.add(new Copy(store, interim, true));
             }
         }
-        // A version beyond the inode's is of another history: restores of earlier releases have left such records.
-        copies.removeIf(copy -> item.size() == 0
-                || copy.record.size() == 0
-                || Long.compareUnsigned(copy.record.version(), item.dataVersion()) > 0);
+        for (Inheritance inherited : stores.inheritances()) {
+            addInherited(inherited, ino, inode, copies);
+        }
+        copies.removeIf(copy -> !isPossible(copy.record, inode.item()));
         copies.sort(ORDER);
         return copies;
     }
 
-    private static List<CatalogInode.Xattr> xattrs(long ino, CatalogInode inode, Copy chosen) {
+    /** A version beyond the inode's is of another history: restores of earlier releases have left such records. */
+    private static boolean isPossible(ArchiveRecord record, InodeItem item) {
+        return item.size() != 0
+                && record.size() != 0
+                && Long.compareUnsigned(record.version(), item.dataVersion()) <= 0;
+    }
+
+    /**
+     * What the heir has got from a retired store replaces its own copy of that version, which prune may have removed.
+     */
+    private void addInherited(Inheritance inherited, long ino, CatalogInode inode, List<Copy> copies)
+            throws IOException {
+        for (Map.Entry<ArchiveRecord, Boolean> retired :
+                inherited.recordsIn(ino, inode).entrySet()) {
+            ArchiveRecord found = inherited.find(retired.getKey());
+            if (found != null) {
+                Copy copy = new Copy(inherited.heir(), found, retired.getValue());
+                copies.removeIf(own -> own.store.id() == found.store() && own.hasContentsOf(copy));
+                copies.add(copy);
+            }
+        }
+    }
+
+    /** Returns the attributes without the records of other contents. */
+    private static List<CatalogInode.Xattr> recordsOf(long ino, CatalogInode inode, @Nullable ArchiveRecord contents) {
         List<CatalogInode.Xattr> kept = new ArrayList<>(inode.xattrs());
-        kept.removeIf(xattr -> isRecord(xattr) && (chosen.interim || !isRecordOf(xattr, ino, chosen.record)));
-        if (chosen.interim) {
-            kept.add(new CatalogInode.Xattr(
-                    NameText.encode(chosen.store.recordName()), NameText.encode(chosen.record.text())));
+        kept.removeIf(xattr -> isRecord(xattr) && (contents == null || !isRecordOf(xattr, ino, contents)));
+        return kept;
+    }
+
+    /** An interim copy and an inherited one become the records of their stores. */
+    private static List<CatalogInode.Xattr> xattrs(long ino, CatalogInode inode, Copy chosen, List<Copy> same) {
+        List<CatalogInode.Xattr> kept = recordsOf(ino, inode, chosen.interim ? null : chosen.record);
+        for (Copy copy : same) {
+            if (copy.interim || !copy.record.equals(ArchiveRecord.of(ino, inode, copy.store))) {
+                byte[] name = NameText.encode(copy.store.recordName());
+                kept.removeIf(xattr -> Arrays.equals(xattr.name(), name));
+                kept.add(new CatalogInode.Xattr(name, NameText.encode(copy.record.text())));
+            }
         }
         return kept;
     }
@@ -229,7 +284,7 @@ public final class ContentsChoice {
     }
 
     private static CatalogInode withRemaining(CatalogInode inode, List<CatalogInode.Xattr> remaining) {
-        return remaining.size() == inode.xattrs().size() ? inode : inode.withXattrs(remaining);
+        return remaining.equals(inode.xattrs()) ? inode : inode.withXattrs(remaining);
     }
 
     private static Choice empty(CatalogInode inode) {

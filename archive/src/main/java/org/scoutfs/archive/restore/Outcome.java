@@ -9,6 +9,8 @@ public enum Outcome {
     EARLIER_FILE("the store has nothing of it, so this is the last file that had its name before"),
     /** Known without reading: the file keeps its records, since the store may be repaired. */
     DAMAGED("its copy in the store is damaged or missing"),
+    /** The file keeps its records, and can be read when that store is back. */
+    ABSENT("its contents are in a store that is missing"),
     UNFILLED("the store had none of its contents yet");
 
     private final String text;
@@ -24,6 +26,6 @@ public enum Outcome {
 
     /** Whether the file can be read, as far as is known. */
     public boolean isFilled() {
-        return this != DAMAGED && this != UNFILLED;
+        return this != DAMAGED && this != ABSENT && this != UNFILLED;
     }
 }

@@ -51,7 +51,7 @@ public final class RebuiltStores {
 
     private static boolean isRebuilt(ArchiveStore store) {
         try {
-            return store.isTape() && StoreHistory.isRebuilt(store.storage());
+            return StoreHistory.isRebuilt(store.storage());
         } catch (IOException e) {
             // the restore reports a store that does not answer
             return false;

@@ -14,7 +14,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
-import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -37,7 +37,7 @@ public final class RestorePlan {
     /** Some 150 MiB. Further names stay unfilled. */
     private static final int MAX_REPLACED = 500_000;
 
-    private final List<ArchiveStore> stores;
+    private final StoreSet stores;
     private final CatalogState state;
     private final CatalogLookup lookup;
     private final CatalogSource source;
@@ -67,8 +67,8 @@ public final class RestorePlan {
     /** A file that does not get the contents that it had in the state. */
     public record Listed(String path, Outcome outcome) {}
 
-    private RestorePlan(List<ArchiveStore> stores, Catalog catalog, CatalogState state) throws IOException {
-        this.stores = List.copyOf(stores);
+    private RestorePlan(StoreSet stores, Catalog catalog, CatalogState state) throws IOException {
+        this.stores = stores;
         this.state = state;
         this.lookup = catalog.lookup(state);
         this.source = catalog.source(state);
@@ -82,7 +82,7 @@ public final class RestorePlan {
      * @param stores whose records count
      * @param catalog of any of them
      */
-    public static RestorePlan ofVolume(List<ArchiveStore> stores, Catalog catalog, CatalogState state)
+    public static RestorePlan ofVolume(StoreSet stores, Catalog catalog, CatalogState state)
             throws FsException, IOException {
         RestorePlan plan = new RestorePlan(stores, catalog, state);
         plan.planVolume();
@@ -94,7 +94,7 @@ public final class RestorePlan {
      *
      * @param path as {@link CatalogLookup#path} has found it
      */
-    public static RestorePlan ofPath(List<ArchiveStore> stores, Catalog catalog, CatalogState state, List<Entry> path)
+    public static RestorePlan ofPath(StoreSet stores, Catalog catalog, CatalogState state, List<Entry> path)
             throws FsException, IOException {
         RestorePlan plan = new RestorePlan(stores, catalog, state);
         plan.planPath(path);
@@ -197,7 +197,7 @@ public final class RestorePlan {
         return all.contains(ino);
     }
 
-    public List<ArchiveStore> stores() {
+    public StoreSet stores() {
         return stores;
     }
 

@@ -3,53 +3,42 @@ package org.scoutfs.archive.restore;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
-import org.scoutfs.archive.restore.ContentsChoice.Copy;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.FetchedCopies;
-import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode.Run;
-import org.scoutfs.error.Reason;
 
 /**
- * The contents of a restored file. Each part comes from the first copy in which it is sound. A block is a hole if it
- * has only zeros, unless the state says that the file had it. One thread at a time.
+ * The contents of a restored file. Its reads fail as those of a {@link CopyReader}. A block is a hole if it has only
+ * zeros, unless the state says that the file had it. One thread at a time.
  */
 public final class StoredBytes implements AutoCloseable {
     private static final int BLOCK = 4096;
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[BLOCK]);
 
+    private final StoreSet stores;
     private final List<Copy> copies;
-    private final Set<ArchiveStore> down;
     private final long size;
     private final List<Run> allocated;
-    private final Map<Copy, StoredObject> opened = new HashMap<>();
+    private @Nullable CopyReader reader;
     private final Arena arena = Arena.ofShared();
     private @Nullable MemorySegment buffer;
     private MemorySegment part = MemorySegment.NULL;
     private long partAt = -1;
 
-    @FunctionalInterface
-    private interface Read<T> {
-        T from(StoredObject object) throws IOException;
-    }
-
-    /** @param down stores that did not answer, and are tried last; is kept current */
-    public StoredBytes(Choice chosen, Set<ArchiveStore> down) {
-        this.copies = chosen.copies();
-        this.down = down;
+    public StoredBytes(StoreSet stores, Choice chosen) {
+        this.stores = stores;
+        this.copies = chosen.copies().stream()
+                .map(copy -> new Copy(copy.store(), copy.record().place()))
+                .toList();
         this.size = chosen.inode().item().size();
         List<Run> runs = chosen.inode().runs();
         this.allocated = runs != null
@@ -57,60 +46,14 @@ public final class StoredBytes implements AutoCloseable {
                 : chosen.outcome() == Outcome.EXACT ? List.of(new Run(0, Math.ceilDiv(size, BLOCK))) : List.of();
     }
 
-    /** @throws ColdObjectException if only a cold copy is left; its restore is ordered then */
-    private <T> T fromAny(Read<T> read) throws IOException {
-        List<Copy> order = new ArrayList<>(copies);
-        order.sort(Comparator.comparing(copy -> down.contains(copy.store())));
-        Map<Copy, ColdObjectException> cold = new HashMap<>();
-        List<String> reasons = new ArrayList<>();
-        for (Copy copy : order) {
-            try {
-                return read.from(open(copy));
-            } catch (ColdObjectException e) {
-                cold.put(copy, e);
-            } catch (IOException e) {
-                if (!(e instanceof ObjectException)) {
-                    down.add(copy.store());
-                }
-                reasons.add(Reason.of(e));
-            }
+    private CopyReader reader() throws IOException {
+        if (reader == null) {
+            reader = stores.read(copies, CopyAccess.EARLIER);
         }
-        // in the order of the command line, so that each attempt orders the same restore
-        for (Copy copy : copies) {
-            ColdObjectException object = cold.get(copy);
-            if (object != null && order(copy, object, reasons)) {
-                throw object;
-            }
+        if (reader.size() != size) {
+            throw new DamagedObjectException("its copy has " + reader.size() + " bytes, and its record says " + size);
         }
-        throw new IOException(String.join("; ", reasons));
-    }
-
-    /** @return false if it would not come */
-    private static boolean order(Copy copy, ColdObjectException object, List<String> reasons) throws IOException {
-        if (!copy.store().isTape()) {
-            copy.store().storage().orderRestore(object.name());
-            return true;
-        }
-        try {
-            FetchedCopies.order(copy.store(), copy.record().place());
-            return true;
-        } catch (IOException e) {
-            reasons.add(Reason.of(e));
-            return false;
-        }
-    }
-
-    private StoredObject open(Copy copy) throws IOException {
-        StoredObject object = opened.get(copy);
-        if (object == null) {
-            object = FetchedCopies.open(copy.store(), copy.record().place());
-            opened.put(copy, object);
-        }
-        if (object.size() != size) {
-            throw new DamagedObjectException(
-                    "object " + object.where() + " has " + object.size() + " bytes, and its record says " + size);
-        }
-        return object;
+        return reader;
     }
 
     /** Makes {@link #part} the one that has an offset. */
@@ -121,7 +64,7 @@ public final class StoredBytes implements AutoCloseable {
                 buffer = arena.allocate(Math.min(size, ArchiveStore.PART_BYTES), BLOCK);
             }
             partAt = -1;
-            part = fromAny(object -> object.readPart(number, Objects.requireNonNull(buffer)));
+            part = reader().readPart(number, buffer);
             partAt = number * ArchiveStore.PART_BYTES;
         }
     }
@@ -149,7 +92,7 @@ public final class StoredBytes implements AutoCloseable {
         long at = offset;
         while (at < size) {
             long number = at / ArchiveStore.PART_BYTES;
-            long stored = fromAny(object -> object.nextStored(number));
+            long stored = reader().nextStored(number);
             if (stored > (size - 1) / ArchiveStore.PART_BYTES) {
                 break;
             }
@@ -184,10 +127,10 @@ public final class StoredBytes implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         arena.close();
-        for (StoredObject object : opened.values()) {
-            object.close();
+        if (reader != null) {
+            reader.close();
         }
     }
 }

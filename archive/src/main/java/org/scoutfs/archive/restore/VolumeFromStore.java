@@ -33,9 +33,10 @@ public final class VolumeFromStore {
      * @param earlier names that have got earlier or interim contents
      * @param empty names that are left empty
      * @param damaged names whose contents are known to be damaged
+     * @param absent names whose contents are in a store that is missing
      * @param leftOut entries without an inode, and inodes without an entry. A sound catalog has none
      */
-    public record Result(long inodes, long names, long earlier, long empty, long damaged, long leftOut) {}
+    public record Result(long inodes, long names, long earlier, long empty, long damaged, long absent, long leftOut) {}
 
     /** One that only this machine can lead. */
     public static String temporarySlot() throws FsException {
@@ -68,7 +69,7 @@ public final class VolumeFromStore {
             throws FsException, IOException {
         VolumeRestore.Result made =
                 new VolumeRestore(vfs.fileSystem(), plan::forEach, VolumeFromStore::planned, progress).run();
-        for (ArchiveStore store : plan.stores()) {
+        for (ArchiveStore store : plan.stores().all()) {
             Ownership.allowReading(volume, store);
         }
         volume.sync();
@@ -86,6 +87,7 @@ public final class VolumeFromStore {
                         .sum(),
                 counts.getOrDefault(Outcome.UNFILLED, 0L),
                 counts.getOrDefault(Outcome.DAMAGED, 0L),
+                counts.getOrDefault(Outcome.ABSENT, 0L),
                 made.leftOut());
     }
 

@@ -9,7 +9,7 @@ import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.rules.Rules;
-import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -35,7 +35,7 @@ public final class Reviewer {
     private final Volume volume;
     private final RuleBook book;
     private final VolumeIndexes indexes;
-    private final List<ArchiveStore> stores;
+    private final StoreSet stores;
     private final HostClock clock;
     private final Pins pins;
     private final MovedDirectories moved;
@@ -54,13 +54,12 @@ public final class Reviewer {
     private boolean hasMarked;
     private long due;
 
-    public Reviewer(Volume volume, RuleBook book, List<ArchiveStore> stores, HostClock clock, AgentLog log)
-            throws FsException {
+    public Reviewer(Volume volume, RuleBook book, StoreSet stores, AgentLog log) throws FsException {
         this.volume = volume;
         this.book = book;
         this.indexes = book.indexes();
-        this.stores = List.copyOf(stores);
-        this.clock = clock;
+        this.stores = stores;
+        this.clock = stores.clock();
         this.pins = new Pins(volume, book, log);
         this.moved = new MovedDirectories(book);
         ReviewPosition saved = ReviewPosition.read(volume);
@@ -111,7 +110,7 @@ public final class Reviewer {
 
     private boolean sweep() throws FsException {
         Rules rules = book.rules();
-        book.reportMissingStores(rules, stores);
+        book.reportMissingStores(rules, stores.wanted(volume));
         if (rules.id().equals(markedBy)) {
             return false;
         }
@@ -176,7 +175,7 @@ public final class Reviewer {
         for (RuledFile file : batch.inodes()) {
             if (file.facts().stat().isRegular()) {
                 FileReview review = new FileReview(file, now);
-                ofFiles.addAll(review.changes(stores, currentSeconds));
+                ofFiles.addAll(review.changes(stores.all(), currentSeconds));
                 ofFiles.addAll(pins.changes(file.facts(), batch.rules().pins(), now));
                 if (review.dependsOnRule()) {
                     dependent.add(file.facts());

@@ -1,12 +1,11 @@
 package org.scoutfs.archive.rules;
 
-import java.util.List;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.store.ArchiveStore;
 
 /**
  * What happens to the files of a rule.
@@ -43,11 +42,10 @@ public record Rule(
         return stores == null || stores.contains(store);
     }
 
-    /** Those of an agent's stores that need a copy; null if the rule names one that the agent lacks. */
-    public @Nullable List<ArchiveStore> among(List<ArchiveStore> all) {
-        List<ArchiveStore> named =
-                all.stream().filter(store -> includes(store.id())).toList();
-        return stores != null && named.size() < stores.size() ? null : named;
+    Rule without(Set<Long> ended) {
+        return stores == null || Collections.disjoint(stores, ended)
+                ? this
+                : new Rule(name, null, releases, settleSeconds, releaseAfterSeconds, stub);
     }
 
     /** @param option that of the agent; negative if it has none @return seconds, or {@link #NEVER} */

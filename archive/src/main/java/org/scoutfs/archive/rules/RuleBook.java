@@ -3,10 +3,10 @@ package org.scoutfs.archive.rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
@@ -21,6 +21,7 @@ public final class RuleBook {
 
     private final Volume volume;
     private final VolumeIndexes indexes;
+    private final Set<Long> ended;
     private final AgentLog log;
     private volatile Parsed last = new Parsed(null, Rules.NONE, false);
 
@@ -29,16 +30,26 @@ public final class RuleBook {
     /** What was found for some inodes. Those that are gone or damaged are left out. */
     public record Batch(Rules rules, List<RuledFile> inodes, Directories directories) {}
 
-    private RuleBook(Volume volume, VolumeIndexes indexes, AgentLog log) {
+    private RuleBook(Volume volume, VolumeIndexes indexes, Set<Long> ended, AgentLog log) {
+        this.ended = ended;
         this.volume = volume;
         this.indexes = indexes;
         this.log = log;
     }
 
-    /** Null on a volume of format version 1: the agent's options hold for all its files. */
+    /** As the other, with the rules as they were set. */
     public static @Nullable RuleBook of(Volume volume, AgentLog log) throws FsException {
+        return of(volume, Set.of(), log);
+    }
+
+    /**
+     * Returns null on a volume of format version 1: the agent's options hold for all its files.
+     *
+     * @param ended the ids of the stores that get no more copies; the files of rules that name them go to all others
+     */
+    public static @Nullable RuleBook of(Volume volume, Set<Long> ended, AgentLog log) throws FsException {
         VolumeIndexes indexes = volume.indexes();
-        return indexes == null ? null : new RuleBook(volume, indexes, log);
+        return indexes == null ? null : new RuleBook(volume, indexes, ended, log);
     }
 
     public VolumeIndexes indexes() {
@@ -58,7 +69,10 @@ public final class RuleBook {
 
     private Parsed parse(@Nullable String value, Parsed before) {
         try {
-            Parsed parsed = new Parsed(value, value == null ? Rules.NONE : StoredRules.decode(value), true);
+            Parsed parsed = new Parsed(
+                    value,
+                    value == null ? Rules.NONE : StoredRules.decode(value).without(ended),
+                    true);
             log.troubles().over(ArchiveTrouble.RELEASING, TROUBLE);
             return parsed;
         } catch (BadRulesException e) {
@@ -72,9 +86,9 @@ public final class RuleBook {
     }
 
     /** Reports rules whose files cannot get all their copies from an agent with these stores. */
-    public void reportMissingStores(Rules rules, List<ArchiveStore> stores) {
+    public void reportMissingStores(Rules rules, Set<Long> stores) {
         Rule lacking = rules.all().stream()
-                .filter(rule -> rule.among(stores) == null)
+                .filter(rule -> rule.stores() != null && !stores.containsAll(rule.stores()))
                 .findFirst()
                 .orElse(null);
         if (lacking == null) {
@@ -85,8 +99,8 @@ public final class RuleBook {
                             ArchiveTrouble.ARCHIVING,
                             TROUBLE,
                             "the rule '" + lacking.name()
-                                    + "' names a store that the agent does not have: add it with --store, or change"
-                                    + " the rule");
+                                    + "' names a store that the agent does not have: add it with 'scoutfs archive"
+                                    + " store add', or change the rule");
         }
     }
 

@@ -36,7 +36,27 @@ public final class Rules {
         this.pins = pins;
     }
 
-    /** One word, which is new each time that rules are set. */
+    /**
+     * Returns these rules after some stores were retired or lost: a rule that names one of them holds for all stores.
+     */
+    Rules without(Set<Long> ended) {
+        Set<Long> named = new TreeSet<>(ended);
+        named.removeIf(store -> rules.stream().noneMatch(rule -> rule.stores() != null && rule.includes(store)));
+        return named.isEmpty()
+                ? this
+                : new Rules(
+                        id + "-" + Long.toHexString(named.stream().reduce(0L, (a, b) -> a ^ b)),
+                        clauses.stream()
+                                .map(clause -> new Clause(
+                                        clause.condition(),
+                                        clause.rule().without(ended),
+                                        clause.keepsOnline(),
+                                        clause.lines()))
+                                .toList(),
+                        pins);
+    }
+
+    /** One word, which is new each time that rules are set, or lose a store. */
     public String id() {
         return id;
     }

@@ -194,7 +194,7 @@ final class RulesParser {
         for (String text : table.texts("stores")) {
             Long id = names.store(PastedText.strip(text));
             if (id == null) {
-                throw table.bad("stores", "'" + text + "' is none of the stores that were named with --store");
+                throw table.bad("stores", "'" + text + "' is no store of the volume: see 'scoutfs archive store list'");
             }
             ids.add(id);
         }

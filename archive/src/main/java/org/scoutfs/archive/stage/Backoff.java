@@ -6,7 +6,7 @@ import java.util.Map;
 import org.scoutfs.host.HostClock;
 
 /** What has failed and is left alone for a while, twice as long each time. Forgets what does not fit. All threads. */
-final class Backoff<K> {
+public final class Backoff<K> {
     private static final int MAX_KEYS = 200_000;
 
     private final HostClock clock;
@@ -21,19 +21,19 @@ final class Backoff<K> {
 
     private record Pause(long endNanos, long nanos) {}
 
-    Backoff(HostClock clock, long firstNanos, long maxNanos) {
+    public Backoff(HostClock clock, long firstNanos, long maxNanos) {
         this.clock = clock;
         this.firstNanos = firstNanos;
         this.maxNanos = maxNanos;
         this.sweptNanos = clock.nanoTime();
     }
 
-    synchronized boolean isPaused(K key) {
+    public synchronized boolean isPaused(K key) {
         Pause pause = pauses.get(key);
         return pause != null && clock.nanoTime() - pause.endNanos < 0;
     }
 
-    synchronized void failed(K key) {
+    public synchronized void failed(K key) {
         long now = clock.nanoTime();
         if (now - sweptNanos >= maxNanos) {
             sweptNanos = now;
@@ -46,7 +46,11 @@ final class Backoff<K> {
         }
     }
 
-    synchronized void succeeded(K key) {
+    public synchronized void succeeded(K key) {
         pauses.remove(key);
+    }
+
+    synchronized void clear() {
+        pauses.clear();
     }
 }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
@@ -16,26 +18,27 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.archive.report.Tasks;
 import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.OnTapeException;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 
-/** Stages many files for a command, with the failure model of {@link FileRun}. One thread, and some that copy. */
+/** Stages many files for a command, through a {@link RecallQueue} of its own. One thread calls. */
 public final class BulkStage implements AutoCloseable {
     /** So many files are put into the order of the store. */
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
-    private static final int THREADS = 8;
+    private static final RecallQueue.Places PLACES = new RecallQueue.Places(0, 8);
     private static final int MAX_ROUNDS = 5;
+    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Volume volume;
     private final AgentLog log;
@@ -43,6 +46,7 @@ public final class BulkStage implements AutoCloseable {
     private final MissingAgents agents;
     private final FileRun run;
     private final Workers threads;
+    private final RecallQueue queue;
     private final List<Named> batch = new ArrayList<>();
 
     /** Whether all files that were added have had their turn. */
@@ -50,16 +54,21 @@ public final class BulkStage implements AutoCloseable {
 
     private record Named(long ino, @Nullable String path) {}
 
-    public BulkStage(Volume volume, Sources sources, Host host, AgentLog log) {
-        this.volume = volume;
-        this.log = log;
-        this.staging = new Staging(volume, sources, host.clock(), log, () -> false);
-        this.agents = new MissingAgents(host.clock());
-        this.run = new FileRun(volume, host.clock(), log, this::stage);
-        this.threads = new Workers("archive-stage", THREADS, host.threads()::platform);
+    /** @param acceptsOlder as for {@link Sources} */
+    public BulkStage(ArchiveContext context, boolean acceptsOlder) {
+        this.volume = context.volume();
+        this.log = context.log();
+        this.staging = new Staging(context, acceptsOlder);
+        this.agents = new MissingAgents(context.clock());
+        this.run = new FileRun(volume, context.clock(), log, this::stage);
+        this.threads = new Workers(
+                "archive-stage",
+                PLACES.threads(context.stores()),
+                context.stores().host().threads()::platform);
+        this.queue = new RecallQueue(staging, threads, PLACES, RecallLane.NONE);
     }
 
-    /** All files of the volume, in the order of their last changes, which is that of packs. */
+    /** Adds all files of the volume, in the order of their last changes, which is that of packs. */
     public void addAll() throws FsException, IOException, InterruptedException {
         volume.sync();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
@@ -93,6 +102,7 @@ public final class BulkStage implements AutoCloseable {
         requested = true;
         for (List<Long> thawed = run.awaitRestores(); !thawed.isEmpty(); thawed = run.awaitRestores()) {
             volume.sync();
+            queue.recaller().forgetCold();
             for (int from = 0; from < thawed.size(); from += BATCH) {
                 thawed.subList(from, Math.min(thawed.size(), from + BATCH))
                         .forEach(ino -> batch.add(new Named(ino, null)));
@@ -104,21 +114,18 @@ public final class BulkStage implements AutoCloseable {
         return run.failed();
     }
 
-    /** Files on tape are all requested before a missing agent ends the command: the next one stages them. */
+    /** All files that have to be loaded are requested before a missing agent ends the command. */
     private void stage(long ino) throws FsException, IOException {
         try {
             staging.stageNow(ino);
-        } catch (OnTapeException e) {
-            for (ArchiveStore store : staging.sources().stores()) {
-                if (requested
-                        && store.id() == e.store()
-                        && (!Ownership.isOwner(volume, store) || agents.isMissing(store))) {
-                    volume.sync();
-                    throw new IOException(
-                            "files on tape are requested, and come when an agent of this volume runs on "
-                                    + ShownText.of(store.tape().settings().host()) + ", which has the drives",
-                            e);
-                }
+        } catch (UnloadedException e) {
+            ArchiveStore store = Objects.requireNonNull(staging.stores().store(e.store()));
+            if (requested && (!Ownership.isOwner(volume, store) || agents.isMissing(store))) {
+                volume.sync();
+                throw new IOException(
+                        "files on tape are requested, and come when an agent of this volume runs on "
+                                + ShownText.of(store.layout().hostWithDrives()) + ", which has the drives",
+                        e);
             }
             throw e;
         }
@@ -144,35 +151,35 @@ public final class BulkStage implements AutoCloseable {
                 "files go offline again while they are staged: stop the agents that release files, and try again");
     }
 
-    /** @return those that are online now */
+    /** Returns those that are online now. */
     private List<Named> stageOnce(List<Named> files) throws FsException, IOException, InterruptedException {
         Map<Long, Named> named = new LinkedHashMap<>();
         files.forEach(file -> named.putIfAbsent(file.ino, file));
-        List<Long> inos = List.copyOf(named.keySet());
-        VolumeIndexes indexes = staging.indexes();
-        List<Long> singles = indexes == null ? inos : stageSmall(indexes, inos);
-        List<Future<Boolean>> running = new ArrayList<>();
-        for (long ino : singles) {
-            String path = Objects.requireNonNull(named.get(ino)).path;
-            running.add(threads.submit(() -> run.run(ino, path)));
+        List<OfflineFile> offline = offline(List.copyOf(named.keySet()));
+        Map<Long, RecallResult> results = new ConcurrentHashMap<>();
+        queue.request(offline, 0, (ino, _, result) -> results.put(ino, result));
+        while (results.size() < offline.size()) {
+            queue.await(PROGRESS_NANOS, () -> results.size() == offline.size());
+            queue.poll();
+            log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
+                    + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
         }
-        for (int i = 0; i < singles.size(); i++) {
-            if (!Tasks.await(running.get(i))) {
-                named.remove(singles.get(i));
+        for (OfflineFile file : offline) {
+            Named one = Objects.requireNonNull(named.get(file.ino()));
+            if (!settle(one, Objects.requireNonNull(results.get(file.ino())))) {
+                named.remove(file.ino());
             }
-            showProgress();
         }
         return List.copyOf(named.values());
     }
 
-    /** @return the files that may still be offline, in the order of the store */
-    private List<Long> stageSmall(VolumeIndexes indexes, List<Long> inos)
-            throws FsException, IOException, InterruptedException {
+    /** A file whose facts cannot be read gets a job, which says what is wrong. */
+    private List<OfflineFile> offline(List<Long> inos) throws FsException, IOException, InterruptedException {
         Queue<Long> unreadable = new ConcurrentLinkedQueue<>();
         List<Future<List<OfflineFile>>> reading = new ArrayList<>();
         for (int from = 0; from < inos.size(); from += FACTS) {
             List<Long> some = inos.subList(from, Math.min(inos.size(), from + FACTS));
-            reading.add(threads.submit(() -> indexes.facts(some, false, (ino, _) -> unreadable.add(ino)).stream()
+            reading.add(threads.submit(() -> staging.files().facts(some, (ino, _) -> unreadable.add(ino)).stream()
                     .filter(OfflineFile::isOffline)
                     .map(staging::offline)
                     .toList()));
@@ -181,23 +188,24 @@ public final class BulkStage implements AutoCloseable {
         for (Future<List<OfflineFile>> some : reading) {
             offline.addAll(Tasks.await(some));
         }
-        List<Long> singles = new ArrayList<>(unreadable);
-        SmallStaging.Plan plan = staging.small.plan(offline);
-        List<Future<List<OfflineFile>>> running = new ArrayList<>();
-        for (List<OfflineFile> small : plan.batches()) {
-            running.add(threads.submit(() -> staging.small.stage(small)));
-        }
-        for (Future<List<OfflineFile>> left : running) {
-            Tasks.await(left).forEach(file -> singles.add(file.ino()));
-            showProgress();
-        }
-        plan.singles().forEach(file -> singles.add(file.ino()));
-        return singles;
+        unreadable.forEach(ino -> offline.add(OfflineFile.unknown(ino)));
+        return offline;
     }
 
-    private void showProgress() {
-        log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
-                + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
+    /** Returns whether the file is online. What the queue has left for later, a command tries once more at once. */
+    private boolean settle(Named file, RecallResult result) throws FsException, IOException {
+        switch (result) {
+            case RecallResult.Staged _ -> {
+                return true;
+            }
+            case RecallResult.Cold(String objects) -> run.addCold(objects, List.of(file.ino));
+            case RecallResult.Failed failed -> run.fail(file.ino, file.path, failed.why());
+            case RecallResult.Later(IOException down) when !(down instanceof ObjectException) -> throw down;
+            default -> {
+                return run.run(file.ino, file.path);
+            }
+        }
+        return false;
     }
 
     @Override

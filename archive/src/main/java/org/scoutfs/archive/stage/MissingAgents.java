@@ -11,8 +11,9 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.host.HostClock;
 
 /**
- * Whether a command waits in vain for files from tape. A store's lock is free for a moment when an agent restarts, or
- * takes over from a command or from {@code run --once}; that is not to end hours of waiting. All threads.
+ * Whether a command waits in vain for files that only an agent can load. A store's lock is free for a moment when an
+ * agent restarts, or takes over from a command or from {@code run --once}; that is not to end hours of waiting. All
+ * threads.
  */
 public final class MissingAgents {
     private static final long HANDOVER_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -8,6 +8,8 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
@@ -20,28 +22,34 @@ import org.scoutfs.bulk.StagedFile;
  * @param bytes that are offline, in whole blocks
  * @param simple small, wholly offline, and archived as it is: it can be staged in a batch
  * @param copies of any version, in the order of the stores
+ * @param archivedSeconds when the first of them was made
  */
-record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies) {
+public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies, long archivedSeconds) {
     /** The order in which a store was written. */
     static final Comparator<OfflineFile> STORE_ORDER = Comparator.comparingLong(OfflineFile::archivedSeconds)
             .thenComparing(OfflineFile::objects)
             .thenComparingLong(OfflineFile::ino);
 
-    record Copy(ArchiveStore store, Place place, long archivedSeconds) {}
-
     static boolean isOffline(FileFacts file) {
         return file.stat().isRegular() && file.stat().offlineBlocks() > 0;
+    }
+
+    /** Returns a file whose facts were not read. */
+    static OfflineFile unknown(long ino) {
+        return new OfflineFile(ino, 0, false, List.of(), 0);
     }
 
     static OfflineFile of(FileFacts file, List<ArchiveStore> stores) {
         FileStat stat = file.stat();
         List<Copy> present = new ArrayList<>();
         List<Copy> earlier = new ArrayList<>();
+        long seconds = 0;
         for (ArchiveStore store : stores) {
             ArchiveRecord record = ArchiveRecord.of(file, store);
             if (record != null) {
-                (record.covers(VolumeFile.State.of(file)) ? present : earlier)
-                        .add(new Copy(store, record.place(), record.archivedSeconds()));
+                boolean covers = record.covers(VolumeFile.State.of(file));
+                seconds = present.isEmpty() && (covers || earlier.isEmpty()) ? record.archivedSeconds() : seconds;
+                (covers ? present : earlier).add(new Copy(store, record.place()));
             }
         }
         boolean simple = !present.isEmpty()
@@ -52,35 +60,29 @@ record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies) {
                 file.ino(),
                 stat.offlineBlocks() * VolumeFile.BLOCK,
                 simple,
-                List.copyOf(present.isEmpty() ? earlier : present));
+                List.copyOf(present.isEmpty() ? earlier : present),
+                seconds);
     }
 
-    boolean isOnlyOnTape() {
-        return !copies.isEmpty() && copies.stream().allMatch(copy -> copy.store.isTape());
-    }
-
-    @Nullable
-    Place placeIn(ArchiveStore store) {
+    public @Nullable Place placeIn(ArchiveStore store) {
         for (Copy copy : copies) {
-            if (copy.store == store) {
-                return copy.place;
+            if (copy.store().id() == store.id()) {
+                return copy.place();
             }
         }
         return null;
     }
 
-    /** The same for files that lie in the same packs; empty if it has no copy. */
+    /** Returns a text that is the same for files which lie in the same objects. */
     String objects() {
-        return String.join(" ", copies.stream().map(copy -> copy.place.object()).toList());
+        return copies.isEmpty()
+                ? "inode " + Long.toUnsignedString(ino)
+                : String.join(
+                        " ", copies.stream().map(copy -> copy.place().object()).toList());
     }
 
-    /** The same for files that have copies in the same stores. */
-    String stores() {
-        return String.join(
-                " ", copies.stream().map(copy -> copy.store.location()).toList());
-    }
-
-    private long archivedSeconds() {
-        return copies.isEmpty() ? 0 : copies.getFirst().archivedSeconds;
+    /** Returns the stores that it may come from. */
+    List<ArchiveStore> stores(StoreSet all) {
+        return copies.isEmpty() ? all.all() : copies.stream().map(Copy::store).toList();
     }
 }

@@ -40,10 +40,10 @@ final class ReadAhead {
     /** After such a pause a walk is over. */
     private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A recall from tape takes minutes, and the neighbours in an archive cost it little more. */
-    private static final long TAPE_WALK_NANOS = TimeUnit.MINUTES.toNanos(15);
+    /** Loading a medium takes minutes, and the neighbours in an archive cost it little more. */
+    private static final long LOADED_WALK_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-    private static final int TAPE_FACTOR = 16;
+    private static final int LOADED_FACTOR = 16;
 
     private static final int MAX_WALKS = 4096;
     private static final int GROUP_INODES = 1024;
@@ -96,18 +96,18 @@ final class ReadAhead {
         stage(batches(all));
     }
 
-    /** The neighbours in its archive that are to be requested with a file that is on tape. */
-    List<Long> onTape(VolumeIndexes indexes, long ino, int uid) throws FsException {
+    /** The neighbours in its archive that are to be requested with a file whose medium has to be loaded. */
+    List<Long> onSameMedium(VolumeIndexes indexes, long ino, int uid) throws FsException {
         List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
         if (found.isEmpty() || found.getFirst().links().isEmpty()) {
             return List.of();
         }
         FileFacts facts = found.getFirst();
         OfflineFile wanted = staging.offline(facts);
-        int window = wanted.simple() ? TAPE_FACTOR * grow(TAPE_WALK_NANOS, areas(uid, facts, wanted)) : 0;
+        int window = wanted.simple() ? LOADED_FACTOR * grow(LOADED_WALK_NANOS, areas(uid, facts, wanted)) : 0;
         List<OfflineFile> files = window == 0
                 ? List.of()
-                : neighbours(indexes, facts, Math.min(MAX_FILES, window), TAPE_FACTOR * MAX_BYTES).stream()
+                : neighbours(indexes, facts, Math.min(MAX_FILES, window), LOADED_FACTOR * MAX_BYTES).stream()
                         .filter(file -> file.objects().equals(wanted.objects()))
                         .toList();
         return staging.space.isAmple(

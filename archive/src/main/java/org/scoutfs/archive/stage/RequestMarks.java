@@ -15,14 +15,14 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 
-/** Takes files out of the {@link StageQueue}, for all users who have asked for them. */
-record RequestMarks(Volume volume, VolumeIndexes indexes) {
+/** Ends the stage requests for files, of all users who have asked for them. */
+public record RequestMarks(Volume volume, VolumeIndexes indexes) {
     /**
      * Ends the requests for those of some files that are online, and for those that have failed.
      *
      * @return the files that stay in the queue
      */
-    Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
+    public Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
         Set<Long> stay = new HashSet<>();
         if (inos.isEmpty()) {
             return stay;

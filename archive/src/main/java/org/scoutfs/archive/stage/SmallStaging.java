@@ -1,9 +1,7 @@
 package org.scoutfs.archive.stage;
 
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,11 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
@@ -25,7 +22,7 @@ import org.scoutfs.error.FsException;
  * as a {@link StageJob} for each ({@code bench/recall.sh}). It reports nothing and orders no restore: a file that it
  * leaves offline is for a job, which says what is wrong. All threads.
  */
-final class SmallStaging {
+public final class SmallStaging {
     /** Of one call to the mount. */
     private static final int CALL_FILES = 256;
 
@@ -49,8 +46,8 @@ final class SmallStaging {
         Map<Long, OfflineFile> left = new LinkedHashMap<>();
         files.forEach(file -> left.put(file.ino(), file));
         List<List<OfflineFile>> batches = new ArrayList<>();
-        for (StoreSpeed from : staging.sources().bestFirst(Set.of())) {
-            for (SmallObjects group : groups(List.copyOf(left.values()), from.store())) {
+        for (ArchiveStore store : staging.stores().bestFirst(staging.stores().all())) {
+            for (SmallObjects group : groups(List.copyOf(left.values()), store)) {
                 batches.add(group.places().stream()
                         .map(place ->
                                 Objects.requireNonNull(left.remove(place.name().ino())))
@@ -78,11 +75,13 @@ final class SmallStaging {
         if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum())) {
             return batch;
         }
-        return stage(batch, read(batch));
+        Map<Long, List<Copy>> copies = new LinkedHashMap<>();
+        batch.forEach(file -> copies.put(file.ino(), file.copies()));
+        return stage(batch, staging.stores().readSmall(copies));
     }
 
     /** As the other, with contents that the caller has read, by inode number. */
-    List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
+    public List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
         Set<Long> done = new HashSet<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
@@ -104,34 +103,6 @@ final class SmallStaging {
         return batch.stream().filter(file -> !done.contains(file.ino())).toList();
     }
 
-    /** Another store stands in for one that is cold or down. Not for a damaged copy, which a job has to note. */
-    private Map<Long, SmallObjects.Contents> read(List<OfflineFile> batch) {
-        Map<Long, SmallObjects.Contents> read = new HashMap<>();
-        Set<Long> answered = new HashSet<>();
-        for (StoreSpeed from : staging.sources().bestFirst(Set.of())) {
-            List<OfflineFile> left = batch.stream()
-                    .filter(file -> !answered.contains(file.ino()))
-                    .toList();
-            for (SmallObjects group : groups(left, from.store())) {
-                long start = staging.clock.nanoTime();
-                try {
-                    group.readWarm(from.store())
-                            .forEach(one -> read.put(one.place().name().ino(), one));
-                } catch (ColdObjectException e) {
-                    continue;
-                } catch (IOException e) {
-                    from.failed();
-                    break;
-                }
-                from.read(staging.clock.nanoTime() - start);
-                for (Place place : group.places()) {
-                    answered.add(place.name().ino());
-                }
-            }
-        }
-        return read;
-    }
-
     private Set<Long> write(List<StagedFile> files) throws FsException {
         long bytes = files.stream()
                 .mapToLong(file -> VolumeFile.wholeBlocks(file.contents().byteSize()))
@@ -143,7 +114,7 @@ final class SmallStaging {
         long seconds = staging.clock.wallTime().seconds();
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
-                staging.sources().used(file.ino(), seconds);
+                staging.stores().used(file.ino(), seconds);
                 staging.log.count(AgentCount.BYTES_STAGED, file.contents().byteSize());
             }
         }

@@ -3,8 +3,6 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.OfflineContents;
@@ -12,8 +10,10 @@ import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Counted;
@@ -54,6 +54,8 @@ final class StageJob {
 
     private final Volume volume;
     private final Sources sources;
+    private final StoreSet stores;
+    private final CopyAccess access;
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
@@ -80,6 +82,8 @@ final class StageJob {
     StageJob(Staging staging, long ino, long wantedByte) {
         this.volume = staging.volume;
         this.sources = staging.sources();
+        this.stores = staging.stores();
+        this.access = staging.access;
         this.space = staging.space;
         this.clock = staging.clock;
         this.log = staging.log;
@@ -93,7 +97,12 @@ final class StageJob {
         return ino;
     }
 
-    /** Somebody waits for this place. */
+    /** Whether a program waits for the file. */
+    boolean isRecall() {
+        return recall;
+    }
+
+    /** A program waits for this place. */
     void want(long offset) {
         wantedByte = offset;
     }
@@ -125,26 +134,25 @@ final class StageJob {
             }
             current = state;
             OfflineContents released = sources.released(ino, file, state);
-            try (Sources.Source source = sources.open(ino, file, released, Set.of());
+            try (CopyReader source = sources.open(ino, file, released, access);
                     Arena arena = Arena.ofConfined()) {
                 return slice(file, released, source, arena);
             }
         }
     }
 
-    private Outcome slice(VolumeFile file, OfflineContents released, Sources.Source source, Arena arena)
+    private Outcome slice(VolumeFile file, OfflineContents released, CopyReader source, Arena arena)
             throws IOException, FsException {
-        StoredObject object = source.object();
         StagePlan parts = plan;
         if (parts == null || plannedVersion != released.version()) {
             parts = new StagePlan(PART);
-            file.offline(0, Math.min(VolumeFile.wholeBlocks(object.size()), current.size()))
+            file.offline(0, Math.min(VolumeFile.wholeBlocks(source.size()), current.size()))
                     .forEach(parts::add);
             plan = parts;
             plannedVersion = released.version();
-            storedBytes = object.storedBytes();
+            storedBytes = source.storedBytes();
         }
-        MemorySegment buffer = arena.allocate(Math.min(PART, object.size() + BLOCK & -BLOCK), BLOCK);
+        MemorySegment buffer = arena.allocate(Math.min(PART, source.size() + BLOCK & -BLOCK), BLOCK);
         long needed = Math.min(current.offline() * BLOCK, storedBytes);
         neededBytes = needed;
         if (!recall && !space.has(needed)) {
@@ -164,14 +172,14 @@ final class StageJob {
             if (stop.getAsBoolean()) {
                 return Outcome.STOPPED;
             }
-            long bytes = source.object().nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
+            long bytes = source.nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
             if (bytes > 0 && !space.take(bytes)) {
                 if (recall && i > 0) {
                     return Outcome.DONE;
                 }
                 throw space.full(bytes);
             }
-            parts.done(stage(file, released, source, next, buffer));
+            parts.done(stage(file, source, next, buffer));
         }
         if (!parts.isDone()) {
             return partial ? Outcome.DONE : Outcome.AGAIN;
@@ -179,10 +187,10 @@ final class StageJob {
         if (damage != null) {
             return Outcome.DONE;
         }
-        sources.used(ino, clock.wallTime().seconds());
+        stores.used(ino, clock.wallTime().seconds());
         VolumeFile.State now = file.state();
         if (now.offline() > 0 && source.version() == released.version()) {
-            zeroFrom(file, VolumeFile.wholeBlocks(object.size()), buffer);
+            zeroFrom(file, VolumeFile.wholeBlocks(source.size()), buffer);
             now = file.state();
         }
         if (now.offline() > 0
@@ -220,21 +228,16 @@ final class StageJob {
     }
 
     /** The first part of some, or all those that begin them and are one hole in the archive. @return which ones */
-    private StagePlan.Parts stage(
-            VolumeFile file,
-            OfflineContents released,
-            Sources.Source source,
-            StagePlan.Parts parts,
-            MemorySegment buffer)
+    private StagePlan.Parts stage(VolumeFile file, CopyReader source, StagePlan.Parts parts, MemorySegment buffer)
             throws IOException, FsException {
         long first = parts.first();
-        long stored = source.object().nextStored(first);
+        long stored = source.nextStored(first);
         StagePlan.Parts hole = new StagePlan.Parts(first, Math.min(stored, parts.end()));
         if (hole.end() > first && punch(file, hole.first() * PART, hole.end() * PART)) {
             return hole;
         }
         StagePlan.Parts one = new StagePlan.Parts(first, first + 1);
-        stagePart(file, released, source, one, buffer);
+        stagePart(file, source, one, buffer);
         return one;
     }
 
@@ -261,17 +264,12 @@ final class StageJob {
     }
 
     /** One damaged part does not keep the others from being staged. */
-    private void stagePart(
-            VolumeFile file,
-            OfflineContents released,
-            Sources.Source source,
-            StagePlan.Parts part,
-            MemorySegment buffer)
+    private void stagePart(VolumeFile file, CopyReader source, StagePlan.Parts part, MemorySegment buffer)
             throws IOException, FsException {
         long offset = part.first() * PART;
         MemorySegment contents;
         try {
-            contents = read(file, released, source, part.first(), buffer);
+            contents = source.readPart(part.first(), buffer);
         } catch (DamagedObjectException e) {
             damage = e.getMessage();
             int failed = volume.failWaiting(ino, offset, PART);
@@ -287,50 +285,6 @@ final class StageJob {
         long whole = VolumeFile.wholeBlocks(contents.byteSize());
         buffer.asSlice(contents.byteSize(), whole - contents.byteSize()).fill((byte) 0);
         stageOffline(file, offset, buffer.asSlice(0, whole));
-    }
-
-    /** From another store if this one does not have the part or does not answer. */
-    private MemorySegment read(
-            VolumeFile file, OfflineContents released, Sources.Source source, long part, MemorySegment buffer)
-            throws IOException, FsException {
-        try {
-            return readFrom(source, file, released, part, buffer);
-        } catch (OnTapeException e) {
-            // the stores that need no cartridge were tried before
-            throw e;
-        } catch (IOException e) {
-            IOException why = e;
-            Set<StoreSpeed> tried = new HashSet<>(Set.of(source.from()));
-            while (sources.hasOthers(tried)) {
-                Sources.Source other;
-                try {
-                    other = sources.open(ino, file, released, tried);
-                } catch (IOException none) {
-                    throw Sources.moreHopeful(why, none);
-                }
-                tried.add(other.from());
-                try (other) {
-                    return readFrom(other, file, released, part, buffer);
-                } catch (IOException again) {
-                    why = Sources.moreHopeful(why, again);
-                }
-            }
-            throw why;
-        }
-    }
-
-    private MemorySegment readFrom(
-            Sources.Source source, VolumeFile file, OfflineContents released, long part, MemorySegment buffer)
-            throws IOException, FsException {
-        long start = clock.nanoTime();
-        try {
-            MemorySegment read = source.object().readPart(part, buffer);
-            source.from().read(clock.nanoTime() - start);
-            return read;
-        } catch (IOException e) {
-            sources.failed(ino, file, released, source.from(), e);
-            throw e;
-        }
     }
 
     /** Only what is offline: staging would give blocks to holes. */

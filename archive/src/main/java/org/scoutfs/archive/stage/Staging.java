@@ -1,14 +1,15 @@
 package org.scoutfs.archive.stage;
 
 import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
-import org.scoutfs.archive.store.TapeReader;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
@@ -19,8 +20,8 @@ import org.scoutfs.host.HostClock;
 
 /** What all staging of one process on one mount shares. All threads. */
 public final class Staging {
-    private static final int CHANGES_MAX = 3;
-    private static final IndexMark OWN_REQUEST = new IndexMark(IndexMark.Kind.STAGE, 0, TapeRequests.NO_PROGRAM);
+    private static final int MAX_CHANGES = 3;
+    private static final IndexMark OWN_REQUEST = new IndexMark(IndexMark.Kind.STAGE, 0, LoadRequests.NO_PROGRAM);
 
     final Volume volume;
     final HostClock clock;
@@ -28,49 +29,69 @@ public final class Staging {
     final BooleanSupplier stop;
     final StageSpace space;
     final SmallStaging small;
+    final LoadRequests loadRequests;
+    final CopyAccess access;
 
-    /** The files that the {@link StageQueue} works on. */
-    final Set<Long> requested;
-
-    final TapeRequests tapeRequests;
-
+    private final ArchiveContext context;
+    private final FileStatuses files;
     private final Sources sources;
-    private final DriveReads driveReads;
-    private volatile @Nullable VolumeIndexes indexes;
-    private volatile boolean indexesKnown;
+    private final OnlineReads onlineReads;
 
-    /** @param stop when true, work ends at the next part of a file */
-    public Staging(Volume volume, Sources sources, HostClock clock, AgentLog log, BooleanSupplier stop) {
-        this.volume = volume;
-        this.sources = sources;
-        this.clock = clock;
-        this.log = log;
-        this.stop = stop;
+    public Staging(ArchiveContext context) {
+        this(context, false);
+    }
+
+    /** @param acceptsOlder as for {@link Sources} */
+    public Staging(ArchiveContext context, boolean acceptsOlder) {
+        this.context = context;
+        this.volume = context.volume();
+        this.clock = context.clock();
+        this.log = context.log();
+        this.stop = context.stop();
+        this.files = new FileStatuses(context);
+        this.sources = new Sources(context, acceptsOlder);
         this.space = new StageSpace(volume, clock);
-        this.requested = ConcurrentHashMap.newKeySet();
-        this.tapeRequests = new TapeRequests(clock);
-        this.driveReads = new DriveReads(volume);
+        this.loadRequests = new LoadRequests(clock);
+        this.onlineReads = new OnlineReads(volume);
+        this.access = CopyAccess.RECALL;
         this.small = new SmallStaging(this);
     }
 
-    /** The same, for the thread that has a cartridge in a drive. */
-    Staging(Staging others, TapeReader reader) {
+    /** Makes the same for a thread that has a medium in a drive. */
+    public Staging(Staging others, CopyAccess access) {
+        this(others, others.context, access);
+    }
+
+    private Staging(Staging others, ArchiveContext context, CopyAccess access) {
+        this.context = context;
         this.volume = others.volume;
-        this.sources = others.sources.through(reader);
         this.clock = others.clock;
         this.log = others.log;
-        this.stop = others.stop;
+        this.stop = context.stop();
+        this.files = others.files;
+        this.sources = others.sources;
         this.space = others.space;
-        this.requested = others.requested;
-        this.tapeRequests = others.tapeRequests;
-        this.driveReads = others.driveReads;
-        this.indexes = others.indexes;
-        this.indexesKnown = others.indexesKnown;
+        this.loadRequests = others.loadRequests;
+        this.onlineReads = others.onlineReads;
+        this.access = access;
         this.small = new SmallStaging(this);
+    }
+
+    /** Returns the same for work that stops at another time. */
+    public Staging until(BooleanSupplier otherStop) {
+        return new Staging(this, context.until(otherStop), access);
+    }
+
+    public ArchiveContext context() {
+        return context;
     }
 
     public Volume volume() {
         return volume;
+    }
+
+    public StoreSet stores() {
+        return context.stores();
     }
 
     public HostClock clock() {
@@ -81,22 +102,30 @@ public final class Staging {
         return log;
     }
 
-    /** As {@link Volume#indexes}, which does not change while it is mounted. */
-    @Nullable
-    VolumeIndexes indexes() throws FsException {
-        if (!indexesKnown) {
-            indexes = volume.indexes();
-            indexesKnown = true;
-        }
-        return indexes;
+    public FileStatuses files() {
+        return files;
+    }
+
+    /** As {@link Volume#indexes}. */
+    public @Nullable VolumeIndexes indexes() throws FsException {
+        return files.indexes();
+    }
+
+    /** Returns how many bytes staging may take. */
+    public long roomBytes() throws FsException {
+        return space.available();
+    }
+
+    public SmallStaging small() {
+        return small;
     }
 
     OfflineFile offline(FileFacts file) {
-        return OfflineFile.of(file, sources.stores());
+        return OfflineFile.of(file, stores().all());
     }
 
-    public DriveReads driveReads() {
-        return driveReads;
+    public OnlineReads onlineReads() {
+        return onlineReads;
     }
 
     public Sources sources() {
@@ -108,17 +137,17 @@ public final class Staging {
      *
      * @throws DamagedObjectException if it has given up the last such request
      */
-    public void requestFromTape(long ino) throws IOException, FsException {
-        tapeRequests.request(indexes(), ino, OWN_REQUEST);
+    public void requestLoad(long ino) throws IOException, FsException {
+        loadRequests.request(indexes(), ino, OWN_REQUEST);
     }
 
-    /** As {@link #requestFromTape}, but a request that was given up is repeated only once a day. */
-    public void requestDailyFromTape(long ino) throws IOException, FsException {
-        tapeRequests.requestDaily(indexes(), ino, OWN_REQUEST);
+    /** As {@link #requestLoad}, but a request that was given up is repeated only once a day. */
+    public void requestLoadDaily(long ino) throws IOException, FsException {
+        loadRequests.requestDaily(indexes(), ino, OWN_REQUEST);
     }
 
     /**
-     * Stages a whole file on the calling thread. One that is on tape is requested, and is cold until it has come.
+     * Stages a whole file on the calling thread. One that has to be loaded is requested, and is cold until it has come.
      *
      * @throws org.scoutfs.archive.storage.ObjectException if the archive does not have all of it, or not now
      * @throws FsException if the volume does not take it; ENOSPC if it does not fit; ESTALE if it is gone or changes
@@ -126,15 +155,19 @@ public final class Staging {
      */
     public void stageNow(long ino) throws IOException, FsException {
         try {
-            stageUnlessOnTape(ino);
-        } catch (OnTapeException e) {
-            requestFromTape(ino);
+            stage(ino);
+        } catch (UnloadedException e) {
+            requestLoad(ino);
             throw e;
         }
     }
 
-    /** As {@link #stageNow}, and requests nothing. */
-    public void stageUnlessOnTape(long ino) throws IOException, FsException {
+    /** As {@link #stageNow}, but it requests nothing, and does not wait for a store that is down. */
+    public void stageInBackground(long ino) throws IOException, FsException {
+        new Staging(this, CopyAccess.BACKGROUND).stage(ino);
+    }
+
+    private void stage(long ino) throws IOException, FsException {
         StageJob job = new StageJob(this, ino, StageJob.WHOLE);
         for (int changes = 0; ; ) {
             try {
@@ -142,7 +175,7 @@ public final class Staging {
                     break;
                 }
             } catch (FsException e) {
-                if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > CHANGES_MAX) {
+                if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > MAX_CHANGES) {
                     throw e;
                 }
             }

@@ -2,24 +2,39 @@ package org.scoutfs.archive.status;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.review.ReviewPosition;
+import org.scoutfs.archive.rules.Exclusion;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.host.Host;
@@ -58,9 +73,10 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
      * @throws FsException if the volume of the store is not mounted here, or does not answer
      * @throws IOException if there is no store
      */
-    public static ArchiveBacklog of(String name, Map<Long, String> mountPoints) throws FsException, IOException {
+    public static ArchiveBacklog of(String name, StorageOptions options, Map<Long, String> mountPoints)
+            throws FsException, IOException {
         try (Host host = Host.system();
-                ArchiveStore store = Storages.openControl(name, host)) {
+                ArchiveStore store = Storages.openControl(name, options, host)) {
             String path = mountPoints.get(store.fsid());
             if (path == null) {
                 throw new FsException(
@@ -77,13 +93,61 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
     /** Of a store of a volume. No files and not {@link #more} only if nothing that was committed is missing. */
     public static ArchiveBacklog of(Volume volume, ArchiveStore store) throws FsException, IOException {
         long stable = volume.stableSeq();
-        ArchiveBacklog listed = of(volume, History.position(volume, store));
-        return listed.files > 0 || listed.more ? listed : unlisted(volume, store, stable);
+        ArchiveBacklog listed = of(volume, History.position(volume, store), dueByRule(volume, store));
+        if (listed.files > 0 || listed.more) {
+            return listed;
+        }
+        return awaitsReview(volume, store)
+                ? new ArchiveBacklog(volume.fsid(), 0, 0, 0, true)
+                : unlisted(volume, store, stable);
+    }
+
+    /** Returns the files that a rule had kept out of the store, and that the present rules want there. */
+    public static List<Long> dueByRule(Volume volume, ArchiveStore store) throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        IndexMark due = Exclusion.mark(store.id(), true);
+        List<Long> inos = new ArrayList<>();
+        for (Marked next = new Marked(due, 0); indexes != null && inos.size() < MOST; ) {
+            List<Marked> batch = indexes.marked(next, BATCH).stream()
+                    .filter(entry -> entry.mark().equals(due))
+                    .toList();
+            if (batch.isEmpty()) {
+                break;
+            }
+            // The mark stays until the next review, also if the file has its copy.
+            indexes.facts(batch.stream().map(Marked::ino).toList(), false, (_, _) -> {}).stream()
+                    .map(FileStatus::seenByUser)
+                    .filter(file -> file.hasContents() && file.current(store) == null)
+                    .forEach(file -> inos.add(file.ino()));
+            next = batch.getLast().next();
+        }
+        return inos;
+    }
+
+    /** Whether the store lacks files by rules that have changed since, so that some of them may be due. */
+    private static boolean awaitsReview(Volume volume, ArchiveStore store) throws FsException {
+        Set<Long> ended = ArchiveSettings.read(volume).ids(KnownStore.State::isEnded);
+        RuleBook book = RuleBook.of(
+                volume,
+                ended,
+                new AgentLog(new PrintWriter(Writer.nullWriter()), new PrintWriter(Writer.nullWriter()), false));
+        IndexMark excluded = Exclusion.mark(store.id(), false);
+        return book != null
+                && book.indexes().marked(new Marked(excluded, 0), 1).stream()
+                        .anyMatch(entry -> entry.mark().equals(excluded))
+                && !book.rules().id().equals(ReviewPosition.read(volume).rules());
     }
 
     static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
+        return of(volume, position, List.of());
+    }
+
+    private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> due) throws FsException {
         Part again = Part.of(volume, List.copyOf(position.again()));
-        List<Long> inos = changed(volume, position);
+        List<Long> inos = Stream.concat(
+                        due.stream().filter(ino -> !position.again().contains(ino)), changed(volume, position).stream())
+                .distinct()
+                .toList();
         Part changed = Part.of(volume, inos);
         long files =
                 again.files + changed.files + position.left() - position.again().size();

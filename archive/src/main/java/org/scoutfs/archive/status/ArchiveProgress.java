@@ -1,6 +1,7 @@
 package org.scoutfs.archive.status;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -8,12 +9,13 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
@@ -25,7 +27,7 @@ import org.scoutfs.host.HostClock;
  * @param troubles what keeps its agents from their work, in their words
  * @param cold objects that are being restored from cold storage; null if there are none
  * @param verification null if none was ever scheduled
- * @param tape null unless it is a tape store
+ * @param drives the status of the agent with the drives, or nothing if none runs; null if the store needs no drives
  */
 public record ArchiveProgress(
         long fsid,
@@ -33,7 +35,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> troubles,
         @Nullable Cold cold,
         @Nullable VerifyState verification,
-        @Nullable TapeProgress tape) {
+        @Nullable Map<String, String> drives) {
     /**
      * An agent reports at least every four minutes. One that has died would complain for ever; one that was to end may,
      * until it is run again.
@@ -89,7 +91,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
         all.put(trouble, text);
-        return new ArchiveProgress(fsid, agent, all, cold, verification, tape);
+        return new ArchiveProgress(fsid, agent, all, cold, verification, drives);
     }
 
     /** Who archives and releases. */
@@ -109,24 +111,27 @@ public record ArchiveProgress(
      * @throws IOException if there is no store, or it does not answer
      */
     public static ArchiveProgress of(String name) throws IOException {
+        return of(name, new S3Options());
+    }
+
+    /** As the other, with options for remote places. */
+    public static ArchiveProgress of(String name, StorageOptions options) throws IOException {
         try (Host host = Host.system();
-                ArchiveStore store = Storages.openControl(name, host)) {
+                ArchiveStore store = Storages.openControl(name, options, host)) {
             return of(store, host.clock());
         }
     }
 
     public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
-        List<Map<String, String>> reported = store.statuses().list().stream()
-                .map(AgentStatuses.Status::values)
-                .toList();
+        List<Map<String, String>> reported = reports(store);
         Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(reported) ? Agent.DONE : Agent.MISSING;
         VerifyState verification = VerifyState.read(store.storage());
         String unverified = verification == null
                 ? ""
                 : verification.problem(clock.wallTime().seconds());
-        if (unverified.isEmpty() && verification != null && store.isTape()) {
-            unverified = UnreadCartridges.problem(
-                    store.tape(), verification.maxAgeSeconds(), clock.wallTime().seconds());
+        if (unverified.isEmpty() && verification != null) {
+            unverified = store.layout()
+                    .unreadMedia(verification.maxAgeSeconds(), clock.wallTime().seconds());
         }
         ArchiveProgress progress = new ArchiveProgress(
                 store.fsid(),
@@ -134,12 +139,34 @@ public record ArchiveProgress(
                 troubles(store, reported, clock.wallTime().seconds()),
                 Cold.of(reported, clock.wallTime().seconds()),
                 verification,
-                store.isTape()
-                        ? TapeProgress.of(
+                store.layout().needsDrives()
+                        ? reportOfArchiver(
                                 agent == Agent.RUNNING ? reported : List.of(),
                                 clock.wallTime().seconds())
                         : null);
         return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);
+    }
+
+    private static List<Map<String, String>> reports(ArchiveStore store) throws IOException {
+        return store.statuses().list().stream()
+                .map(AgentStatuses.Status::values)
+                .toList();
+    }
+
+    /**
+     * Returns the status of the agent that archives into a store; nothing if there is none. It goes by the statuses
+     * alone, so that of an agent that was killed counts for some minutes.
+     */
+    public static Map<String, String> reportOfArchiver(ArchiveStore store, long nowSeconds) throws IOException {
+        return reportOfArchiver(reports(store), nowSeconds);
+    }
+
+    private static Map<String, String> reportOfArchiver(List<Map<String, String>> reported, long nowSeconds) {
+        return reported.stream()
+                .filter(agent -> "true".equals(agent.get("archives")))
+                .max(Comparator.comparingLong(ArchiveProgress::seconds))
+                .filter(agent -> nowSeconds - seconds(agent) < FRESH_SECONDS)
+                .orElse(Map.of());
     }
 
     /** An agent that cannot write into the store cannot tell either: so a full one is seen here as well. */
@@ -173,7 +200,7 @@ public record ArchiveProgress(
     }
 
     /** When an agent has told of itself; -1 if it does not say. */
-    static long seconds(Map<String, String> reported) {
+    public static long seconds(Map<String, String> reported) {
         return number(reported, "time");
     }
 

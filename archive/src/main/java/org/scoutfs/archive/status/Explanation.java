@@ -1,12 +1,11 @@
 package org.scoutfs.archive.status;
 
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
@@ -27,10 +26,6 @@ import org.scoutfs.libc.NameText;
  * @param text the same for people
  */
 public record Explanation(String rule, int copies, int wanted, Step next, long whenSeconds, String text) {
-    static final String REQUESTED = "staged when the request has its turn; cold storage takes hours";
-
-    private static final String CARTRIDGE_LOST = "its cartridge is lost";
-    private static final String ASK = "; ask the administrator";
 
     /** What happens to a file. */
     public enum Step {
@@ -40,83 +35,100 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         RELEASE
     }
 
-    /** @param stores of the volume, as far as the agent has them */
+    /** Explains a file by its status and its obstacles. */
     public static Explanation of(
-            RuledFile file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
-        Rule rule = file.rule();
-        List<ArchiveRecord> copies = ArchiveRecord.copies(file.facts());
-        Set<Long> wanted = rule.stores() != null
-                ? rule.stores()
-                : stores.stream().map(ArchiveStore::id).collect(Collectors.toSet());
-        boolean archived = !copies.isEmpty()
-                && copies.stream().map(ArchiveRecord::store).toList().containsAll(wanted);
-        String given = file.facts().attribute(FileFacts.GIVEN_SUM);
-        Plan plan;
+            FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
+        Plan plan = heldUp(plan(file, stores, defaults, now), file, obstacles);
+        if (obstacles.down().isEmpty()
+                && !file.hasDamagedCopy()
+                && obstacles.damaged().isEmpty()) {
+            plan = withOutlooks(plan, file, stores, now);
+        }
+        String media = plan.hold() == Plan.Hold.MEDIUM ? "" : obstacles.mediaText();
+        String text = plan.text()
+                + (media.isEmpty() ? "" : "; " + media)
+                + (plan.needsAdministrator() || !media.isEmpty() ? "; ask the administrator" : "");
+        return new Explanation(
+                file.rule().name(),
+                sound(file, obstacles).size(),
+                file.wanted().size(),
+                plan.step(),
+                plan.whenSeconds(),
+                text);
+    }
+
+    private static Plan plan(FileStatus file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
         if (file.state().offline() > 0
                 && !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
-            plan = new Plan(Step.STAGE, 0, REQUESTED);
-        } else if (file.state().size() == 0) {
-            plan = Plan.nothing("it is empty; the catalog has its name and attributes");
-        } else if (!rule.archives()) {
-            plan = Plan.nothing("it is never archived, and never released");
-        } else if (file.facts().attribute(GivenSum.WRONG_MARK) != null
-                || copies.stream().anyMatch(copy -> GivenSum.differs(given, copy))) {
-            plan = Plan.nothing("it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that");
-        } else {
-            plan = archived ? release(file, stores, defaults, now) : archive(file, stores, defaults, now);
+            return new Plan(Step.STAGE, 0, "staged when the request has its turn; cold storage takes hours");
         }
-        List<Long> sound = copies.stream()
+        if (!file.hasContents()) {
+            return Plan.nothing("it is empty; the catalog has its name and attributes");
+        }
+        if (!file.rule().archives()) {
+            return Plan.nothing("it is never archived, and never released");
+        }
+        if (file.hasWrongSum()) {
+            return Plan.nothing("it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that");
+        }
+        return file.isInAllStores()
+                ? release(file.ruled(), stores, defaults, now)
+                : archive(file, stores, defaults, now);
+    }
+
+    private static Plan withOutlooks(Plan plain, FileStatus file, List<ArchiveStore> stores, long now) {
+        try {
+            Plan plan = plain;
+            for (Outlook outlook : stores.stream()
+                    .map(store -> store.way(Outlook.class, Outlook.NONE))
+                    .distinct()
+                    .toList()) {
+                plan = outlook.adjust(plan, file, stores, now);
+            }
+            return plan;
+        } catch (IOException e) {
+            return plain;
+        }
+    }
+
+    /** Returns the stores whose copies count, and are not known to be gone. */
+    private static List<Long> sound(FileStatus file, Obstacles obstacles) {
+        return file.copies().stream()
                 .map(ArchiveRecord::store)
                 .filter(store -> !obstacles.isGone(store))
                 .toList();
-        plan = heldUp(plan, file, wanted, sound, obstacles);
-        return new Explanation(rule.name(), sound.size(), wanted.size(), plan.step, plan.whenSeconds, plan.text);
     }
 
-    /** @param sound the stores that have a copy that is not known to be damaged */
-    private static Plan heldUp(Plan plan, RuledFile file, Set<Long> wanted, List<Long> sound, Obstacles obstacles) {
-        boolean staging = plan.step == Step.STAGE;
-        if (!obstacles.damaged().isEmpty() && (sound.isEmpty() || !staging)) {
-            return Plan.nothing(
-                    (sound.isEmpty() && file.state().offline() > 0 ? "its contents are lost" : "a copy is damaged")
-                            + "; ask the administrator");
+    private static Plan heldUp(Plan plan, FileStatus file, Obstacles obstacles) {
+        List<Long> sound = sound(file, obstacles);
+        boolean staging = plan.step() == Step.STAGE;
+        boolean lost = sound.isEmpty() && file.state().offline() > 0;
+        if (file.isStranded()) {
+            return Plan.nothing("its contents are only in a store that the volume no longer uses", Plan.Hold.TROUBLE);
         }
-        if (!obstacles.cartridges().isEmpty() && sound.isEmpty() && file.state().offline() > 0) {
-            return Plan.nothing(CARTRIDGE_LOST + ASK);
+        if ((file.hasDamagedCopy() || !obstacles.damaged().isEmpty()) && (sound.isEmpty() || !staging)) {
+            return Plan.nothing(lost ? "its contents are lost" : "a copy is damaged", Plan.Hold.TROUBLE);
         }
-        if (!obstacles.cartridges().isEmpty() && plan.step == Step.RELEASE) {
-            return Plan.nothing("it is not released while " + obstacles.cartridgeText() + ASK);
+        if (!obstacles.media().isEmpty() && lost) {
+            return Plan.nothing("its cartridge is lost", Plan.Hold.MEDIUM);
+        }
+        if (!obstacles.media().isEmpty() && plan.step() == Step.RELEASE) {
+            return Plan.nothing("it is not released while " + obstacles.mediaText(), Plan.Hold.MEDIUM);
         }
         boolean down = staging
                 ? !sound.isEmpty() && obstacles.down().containsAll(sound)
-                : plan.step != Step.NOTHING && !Collections.disjoint(wanted, obstacles.down());
+                : plan.step() != Step.NOTHING && !Collections.disjoint(file.wanted(), obstacles.down());
         if (down) {
-            return new Plan(plan.step, 0, "waits for a store that does not answer; ask the administrator");
+            return plan.heldUp("waits for a store that does not answer");
         }
         return staging && file.state().offline() * VolumeFile.BLOCK > obstacles.roomBytes()
-                ? new Plan(plan.step, 0, "waits for room on the data device")
+                ? new Plan(plan.step(), 0, "waits for room on the data device", Plan.Hold.ROOM)
                 : plan;
     }
 
-    /** With what is known of the cartridges of its copies, unless it says that already. */
-    Explanation withCartridges(Obstacles obstacles) {
-        String known = obstacles.cartridgeText();
-        if (text.contains(known) || text.contains(CARTRIDGE_LOST)) {
-            return this;
-        }
-        String more = text.replace(ASK, "") + "; " + known + ASK;
-        return new Explanation(rule, copies, wanted, next, whenSeconds, more);
-    }
-
-    private record Plan(Step step, long whenSeconds, String text) {
-        static Plan nothing(String why) {
-            return new Plan(Step.NOTHING, 0, "nothing: " + why);
-        }
-    }
-
-    private static Plan archive(RuledFile file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
-        if (file.rule().among(stores) == null) {
-            return Plan.nothing("its rule names a store that the agent does not have; ask the administrator");
+    private static Plan archive(FileStatus file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
+        if (!stores.stream().map(ArchiveStore::id).toList().containsAll(file.wanted())) {
+            return Plan.nothing("it needs a copy in a store that the agent does not have", Plan.Hold.TROUBLE);
         }
         boolean recorded = stores.stream().anyMatch(store -> ArchiveRecord.of(file.facts(), store) != null);
         long wait = new CopyOptions(defaults.settleSeconds(), false, 1)

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.volume.MountedVolume;
@@ -26,13 +27,14 @@ public final class FormerOwners {
      * @param mountPoints by fsid
      * @return by fsid, what to report
      */
-    public static Map<Long, String> of(String name, Map<Long, String> mountPoints) throws FsException, IOException {
+    public static Map<Long, String> of(String name, StorageOptions options, Map<Long, String> mountPoints)
+            throws FsException, IOException {
         Map<Long, String> found = new TreeMap<>();
         if (mountPoints.isEmpty()) {
             return found;
         }
         try (Host host = Host.system();
-                ArchiveStore store = Storages.openControl(name, host)) {
+                ArchiveStore store = Storages.openControl(name, options, host)) {
             for (Map.Entry<Long, String> mount : mountPoints.entrySet()) {
                 if (mount.getKey() != store.fsid()) {
                     try (Volume volume = new MountedVolume(mount.getValue())) {

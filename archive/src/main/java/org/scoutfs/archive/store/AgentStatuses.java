@@ -18,6 +18,9 @@ public final class AgentStatuses {
     /** The line that says whether an agent adds states to the catalog when it archives. */
     public static final String KEEPS_CATALOG = "keeps_catalog";
 
+    /** The line by which an agent confirms that it copies no more files into the store. */
+    public static final String RETIRING = "retiring";
+
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -18,8 +18,6 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.tape.cartridges.DeadCopies;
-import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
@@ -50,7 +48,9 @@ public final class ArchiveStore implements AutoCloseable {
     private final String process;
     private final AtomicLong numbers = new AtomicLong();
     private final Layout layout;
-    private final @Nullable TapeData tape;
+    private final @Nullable LayoutKind kind;
+    private final StoreActivity activity = new StoreActivity();
+    private final List<Path> directories;
     private final MovedObjects moved;
     private final RecentUses uses;
     private final AgentStatuses statuses;
@@ -64,9 +64,11 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage storage, StoreMark mark, String process, Reserve reserve) {
-        this.reserve = reserve;
-        this.storage = storage;
+    private ArchiveStore(ObjectStorage places, StoreMark mark, String process, Reserve reserve) {
+        this.storage = new CountedStorage(places, activity);
+        this.directories = places instanceof SplitStorage split
+                ? split.directories()
+                : Stream.ofNullable(places.directory()).toList();
         this.mark = mark;
         this.process = process;
         this.moved = new MovedObjects(storage);
@@ -74,9 +76,10 @@ public final class ArchiveStore implements AutoCloseable {
         this.statuses = new AgentStatuses(storage, uses);
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
-        this.tape = mark.version() == StoreMark.TAPE ? new TapeData(storage, mark.id()) : null;
-        if (tape != null) {
-            this.layout = new TapeLayout(tape, storage.location(), mark.id());
+        this.kind = mark.version() == StoreMark.TAPE ? kind(mark.version()) : null;
+        this.reserve = kind == null ? reserve : Reserve.NONE;
+        if (kind != null) {
+            this.layout = kind.open(storage, mark.id());
         } else if (mark.version() < StoreMark.PACKED && root != null) {
             this.layout = new FileLayout(
                     storage,
@@ -86,11 +89,21 @@ public final class ArchiveStore implements AutoCloseable {
                         raiseVersion(version);
                         return true;
                     },
-                    reserve);
+                    reserve,
+                    activity);
         } else {
             this.layout = new PackedLayout(
                     storage, mark.id(), this::unique, moved, this::raiseUnlessUnknownToAnAgent, reserve);
         }
+    }
+
+    private static LayoutKind kind(int version) {
+        for (LayoutKind kind : ServiceLoader.load(LayoutKind.class, LayoutKind.class.getClassLoader())) {
+            if (kind.version() == version) {
+                return kind;
+            }
+        }
+        throw new IllegalStateException("this build lacks the layout for stores of version " + version);
     }
 
     /** @param process random, of this process: part of the names that it gives */
@@ -161,19 +174,20 @@ public final class ArchiveStore implements AutoCloseable {
         return layout.reusesNames();
     }
 
-    /** Whether its contents are on cartridges. */
-    public boolean isTape() {
-        return tape != null;
+    /** Returns how the contents are arranged. Failures of its calls are not checked against the mark. */
+    public Layout layout() {
+        return layout;
     }
 
-    /** Only of a store that {@link #isTape}. */
-    public TapeData tape() {
-        return Objects.requireNonNull(tape, "no tape store");
+    /**
+     * Returns how this store does a job: in the way of its {@link LayoutKind} if that has one, else in the usual way.
+     */
+    public <T> T way(Class<T> job, T usual) {
+        return job.isInstance(kind) ? job.cast(kind) : usual;
     }
 
-    /** Only of a store that {@link #isTape}: the notes that hold in the present {@link #history}. */
-    public DeadCopies deadCopies() throws IOException {
-        return new DeadCopies(storage, history());
+    public StoreActivity activity() {
+        return activity;
     }
 
     /** A word that changes whenever an agent begins a new history, in which seqs and inode numbers mean other files. */
@@ -219,9 +233,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** The directories that it has on this host. */
     public List<Path> directories() {
-        return storage instanceof SplitStorage split
-                ? split.directories()
-                : Stream.ofNullable(storage.directory()).toList();
+        return directories;
     }
 
     /**
@@ -274,7 +286,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Whether the store is known to have no room for more contents. It may still have some for control data. */
     public boolean isFull() throws IOException {
-        return storage.isFull() || !isTape() && reserve.isReached();
+        return storage.isFull() || reserve.isReached();
     }
 
     /**
@@ -388,25 +400,22 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws IOException if the store does not answer
      */
     public StoredObject open(Place place) throws IOException {
-        return openWith(place, layout::open);
-    }
-
-    /** As {@link #open(Place)}, with a reader for contents that are on tape. */
-    public StoredObject open(Place place, TapeReader reader) throws IOException {
-        return layout instanceof TapeLayout onTape ? openWith(place, at -> onTape.open(at, reader)) : open(place);
+        return open(place, layout::open);
     }
 
     /** As {@link #open(Place)}, to compare with its checksums: those of a large object come without reading it. */
     public StoredObject openTable(Place place) throws IOException {
-        return openWith(place, layout::openTable);
+        return open(place, layout::openTable);
     }
 
+    /** Opens the bytes of an object. */
     @FunctionalInterface
-    private interface Opener {
+    public interface Opener {
         ObjectBytes open(Place place) throws IOException;
     }
 
-    private StoredObject openWith(Place place, Opener opener) throws IOException {
+    /** As {@link #open(Place)}, with another call of the {@link #layout}. */
+    public StoredObject open(Place place, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
             bytes = opener.open(place);

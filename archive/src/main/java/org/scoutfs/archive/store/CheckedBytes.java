@@ -29,6 +29,11 @@ record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectByte
     }
 
     @Override
+    public void requireLoaded() throws IOException {
+        bytes.requireLoaded();
+    }
+
+    @Override
     public void close() throws IOException {
         bytes.close();
     }

@@ -41,13 +41,21 @@ final class FileLayout implements Layout {
     private final String process;
     private final VersionRaiser versions;
     private final Reserve reserve;
+    private final StoreActivity activity;
     private final AtomicLong temporaries = new AtomicLong();
 
     /**
      * @param root the directory of the storage
      * @param process names the temporary files of this process
      */
-    FileLayout(ObjectStorage storage, Path root, String process, VersionRaiser versions, Reserve reserve) {
+    FileLayout(
+            ObjectStorage storage,
+            Path root,
+            String process,
+            VersionRaiser versions,
+            Reserve reserve,
+            StoreActivity activity) {
+        this.activity = activity;
         this.storage = storage;
         this.root = root;
         this.process = process;
@@ -83,7 +91,8 @@ final class FileLayout implements Layout {
         Path temporary =
                 root.resolve("tmp").resolve(Leftovers.prefix() + process + ".o" + temporaries.incrementAndGet());
         boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES && versions.raiseTo(StoreMark.SPARSE);
-        return new ObjectWriter(file, sparse ? Form.SPARSE : Form.FULL, new Target(temporary), reserve);
+        return new ObjectWriter(
+                file, sparse ? Form.SPARSE : Form.FULL, activity.call(() -> new Target(temporary)), reserve);
     }
 
     @Override
@@ -97,7 +106,7 @@ final class FileLayout implements Layout {
     public ObjectBytes open(Place place) throws IOException {
         Path path = path(place.name());
         try {
-            return new Contents(path, FileChannel.open(path, StandardOpenOption.READ));
+            return new Contents(path, activity.call(() -> FileChannel.open(path, StandardOpenOption.READ)), activity);
         } catch (NoSuchFileException e) {
             throw missing(place);
         }
@@ -177,7 +186,8 @@ final class FileLayout implements Layout {
         private void writeFully(ByteBuffer bytes, long position) throws IOException {
             long at = position;
             while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
+                long from = at;
+                at += activity.call(() -> channel.write(bytes, from));
             }
         }
 
@@ -187,7 +197,7 @@ final class FileLayout implements Layout {
                 // The footer ends with zeros, which were left out.
                 writeFully(ByteBuffer.allocate(1), length - 1);
             }
-            channel.force(true);
+            activity.run(() -> channel.force(true));
             channel.close();
             Path path = path(name);
             Durable.makeFolder(path.getParent(), objects());
@@ -203,7 +213,7 @@ final class FileLayout implements Layout {
         }
     }
 
-    private record Contents(Path path, FileChannel channel) implements ObjectBytes {
+    private record Contents(Path path, FileChannel channel, StoreActivity activity) implements ObjectBytes {
         @Override
         public String where() {
             return NameText.of(path);
@@ -218,7 +228,8 @@ final class FileLayout implements Layout {
         public boolean read(ByteBuffer to, long position) throws IOException {
             long at = position;
             while (to.hasRemaining()) {
-                int count = channel.read(to, at);
+                long from = at;
+                int count = activity.call(() -> channel.read(to, from));
                 if (count < 0) {
                     return false;
                 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** How the contents of files are arranged in a storage. All threads. */
-interface Layout {
+public interface Layout {
     /** The extended attribute in which files say where they are. */
     String recordName();
 
@@ -45,6 +45,37 @@ interface Layout {
 
     /** @throws org.scoutfs.archive.storage.RejectedObjectException if its medium is not to have the only copy */
     default void requireTrusted(Place place) throws IOException {}
+
+    /** Whether the contents are on media that only the agent with the drives can read and write. */
+    default boolean needsDrives() {
+        return false;
+    }
+
+    /** Returns the name of the host with the drives; empty if none are needed. */
+    default String hostWithDrives() throws IOException {
+        return "";
+    }
+
+    /** Returns the state of the medium with some contents, as the store has it now. */
+    default MediumState mediumState(Place place) throws IOException {
+        return MediumState.TRUSTED;
+    }
+
+    /** Returns which media were not read within some time, as a phrase; empty if there are none. */
+    default String unreadMedia(long maxAgeSeconds, long nowSeconds) throws IOException {
+        return "";
+    }
+
+    /** As {@link #open}, for contents that no file of the volume names, so that staging cannot load them. */
+    default ObjectBytes openEarlier(Place place) throws IOException {
+        return open(place);
+    }
+
+    /** Has contents loaded for {@link #openEarlier}. */
+    default void loadEarlier(Place place) throws IOException {}
+
+    /** Drops what it remembers of the store, which another process may have changed. */
+    default void forget() {}
 
     /** The latest object with the number and version of a file, whatever its contents; null if there is none. */
     @Nullable

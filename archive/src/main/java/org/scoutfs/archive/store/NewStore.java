@@ -8,7 +8,6 @@ import java.util.List;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
-import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
@@ -29,8 +28,14 @@ public record NewStore(long id, long fsid, boolean packs) {
         mark("").write(storage);
     }
 
+    /** What a store knows of the drives for its contents. */
+    @FunctionalInterface
+    public interface DriveSettings {
+        void write(ObjectStorage control) throws IOException;
+    }
+
     /** With the contents of files on tape. */
-    public void create(ObjectStorage control, TapeSettings settings) throws IOException {
+    public void create(ObjectStorage control, DriveSettings settings) throws IOException {
         requireEmpty(control);
         prepare(control);
         settings.write(control);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** The bytes of one object while it is read. One thread. */
-interface ObjectBytes extends AutoCloseable {
+public interface ObjectBytes extends AutoCloseable {
     /** For messages. */
     String where();
 
@@ -12,6 +12,9 @@ interface ObjectBytes extends AutoCloseable {
 
     /** Fills the buffer. @return false if the object ends before */
     boolean read(ByteBuffer to, long position) throws IOException;
+
+    /** @throws UnloadedException if reads of the contents would */
+    default void requireLoaded() throws IOException {}
 
     @Override
     void close() throws IOException;

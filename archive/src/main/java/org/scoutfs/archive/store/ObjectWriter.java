@@ -93,7 +93,7 @@ public final class ObjectWriter implements AutoCloseable {
      *
      * @return false if it was told to stop
      */
-    public boolean addAll(StoredObject source, BooleanSupplier stop) throws IOException {
+    public boolean addAll(PartSource source, BooleanSupplier stop) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, source.size()));
             for (long part = 0; part < source.endPart(); ) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** An object whose table has been verified. One thread. */
-public final class StoredObject implements AutoCloseable {
+public final class StoredObject implements PartSource, AutoCloseable {
     private final ObjectBytes bytes;
     private final ObjectFooter footer;
     private final PartTable table;
@@ -114,7 +114,7 @@ public final class StoredObject implements AutoCloseable {
         return bytes.where();
     }
 
-    /** Bytes of contents. */
+    @Override
     public long size() {
         return footer.size();
     }
@@ -146,23 +146,17 @@ public final class StoredObject implements AutoCloseable {
         return sum;
     }
 
-    /** The number that would follow that of the last part. */
+    @Override
     public long endPart() {
         return footer.parts();
     }
 
-    /** The first part at or after one, counted from 0, that is no hole; {@link #endPart} if there is none. */
+    @Override
     public long nextStored(long part) {
         return table.next(part);
     }
 
-    /**
-     * Reads a part into the beginning of a buffer and verifies it.
-     *
-     * @param buffer {@link ArchiveStore#PART_BYTES} or more
-     * @return what was read, a slice of the buffer
-     * @throws DamagedObjectException if it is not what was archived
-     */
+    @Override
     public MemorySegment readPart(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
         if (table.next(part) != part) {
@@ -174,6 +168,11 @@ public final class StoredObject implements AutoCloseable {
                     + (from + read.byteSize() - 1) + " are not those that were archived");
         }
         return read;
+    }
+
+    /** @throws UnloadedException if its parts are on a medium that the caller does not have in a drive */
+    public void requireLoaded() throws IOException {
+        bytes.requireLoaded();
     }
 
     /** Reads and verifies all parts that are no holes. */

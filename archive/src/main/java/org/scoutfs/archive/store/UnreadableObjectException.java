@@ -8,7 +8,7 @@ import org.scoutfs.error.Reason;
 public final class UnreadableObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 
-    UnreadableObjectException(String where, IOException cause) {
+    public UnreadableObjectException(String where, IOException cause) {
         super("object " + where + " cannot be read: " + Reason.of(cause));
         initCause(cause);
     }

@@ -104,10 +104,11 @@ public final class ContentsScrub implements AutoCloseable {
                     && record.covers(state);
             if (comparable && record != null) {
                 // What was released meanwhile must not be read: that would recall it.
-                VolumeFile.Range differs = FileComparison.firstDifference(file, store, record, bytes -> {
-                    pace.take(bytes);
-                    return isPresent(file, state);
-                });
+                VolumeFile.Range differs =
+                        FileComparison.firstDifference(file, () -> store.openTable(record.place()), record, bytes -> {
+                            pace.take(bytes);
+                            return isPresent(file, state);
+                        });
                 if (differs != null && isPresent(file, state)) {
                     problems.add("%s: bytes %d to %d are not those that were archived as %s/%s"
                             .formatted(

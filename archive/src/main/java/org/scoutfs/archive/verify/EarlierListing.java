@@ -12,6 +12,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -41,6 +42,16 @@ final class EarlierListing {
         this.store = store;
         this.twinStores = twinStores;
         this.into = into;
+    }
+
+    /** Adds the copies that the store has for the states of a retired one. */
+    void read(Inheritance inherited, CatalogState latest) throws FsException, IOException {
+        for (long group : inherited.groups()) {
+            for (ArchiveRecord record : inherited.list(group).values()) {
+                batch.add(new EarlierCopy(record.place(), record.size(), latest, List.of()));
+            }
+            flush();
+        }
     }
 
     void read(Catalog catalog) throws FsException, IOException {

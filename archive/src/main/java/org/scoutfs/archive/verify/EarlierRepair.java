@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.verify.ObjectSearch.Lost;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
@@ -123,7 +123,7 @@ final class EarlierRepair {
                 if (object.size() == damaged.copy().size() && use.succeeds(object)) {
                     return true;
                 }
-            } catch (OnTapeException e) {
+            } catch (UnloadedException e) {
                 why = "its other copy is on tape, which is read only for files of the volume";
             } catch (ColdObjectException e) {
                 cold.put(from, e.name());

@@ -24,6 +24,7 @@ import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.VerifyRound.Counts;
+import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.verify.ObjectSearch.Lost;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
@@ -46,6 +47,10 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private final Verifier.Options options;
     private final TableRenewal tables;
     private final Catalog catalog;
+
+    /** The catalogs of retired stores, by their last states. */
+    private final Map<CatalogState, Catalog> inherited = new HashMap<>();
+
     private final ObjectSearch search;
     private final LostMoves moves;
 
@@ -81,11 +86,20 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         this.moves = new LostMoves(store, log);
     }
 
-    /** Reads the catalog. It adds nothing for a tape store, whose cartridges are verified as a whole. */
+    /** Reads the catalog. It adds nothing for media in drives, which are verified as a whole. */
     void list(EarlierCopies into) throws FsException, IOException {
-        if (!store.isTape()) {
+        if (!store.layout().needsDrives()) {
             log.progress("listing the copies of earlier states");
-            new EarlierListing(volume, store, options.repair() ? stores : List.of(), into).read(catalog);
+            EarlierListing listing = new EarlierListing(volume, store, options.repair() ? stores : List.of(), into);
+            listing.read(catalog);
+            for (Inheritance one : Inheritance.in(store)) {
+                Catalog past = new Catalog(one.storage(), clock);
+                CatalogState latest = past.latest();
+                if (latest != null) {
+                    inherited.put(latest, past);
+                    listing.read(one, latest);
+                }
+            }
         }
     }
 
@@ -182,7 +196,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         for (Lost<EarlierCopy> one : failed) {
             CatalogState state = one.copy().state();
             if (!kept.containsKey(state)) {
-                kept.put(state, catalog.has(state));
+                kept.put(state, inherited.getOrDefault(state, catalog).has(state));
             }
             if (!kept.get(state) || one.why() instanceof GivenUpObjectException) {
                 continue;

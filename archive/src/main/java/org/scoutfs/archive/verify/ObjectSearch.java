@@ -59,11 +59,16 @@ final class ObjectSearch {
     <T> Found<T> find(Collection<T> copies, Function<T, Place> placeOf) throws IOException {
         Found<T> found = new Found<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         Map<Place, T> byPlace = new LinkedHashMap<>();
-        copies.forEach(copy -> byPlace.put(placeOf.apply(copy), copy));
-        if (store.isTape()) {
-            findOnTape(copies, placeOf, found);
-            return found;
+        List<T> alone = new ArrayList<>();
+        for (T copy : copies) {
+            Place place = placeOf.apply(copy);
+            if (place.isInPack()) {
+                byPlace.put(place, copy);
+            } else {
+                alone.add(copy);
+            }
         }
+        findAlone(alone, placeOf, found);
         Function<Located, T> copyOf = one -> Objects.requireNonNull(byPlace.get(one.named()));
         Map<String, ObjectException> missing = new HashMap<>();
         for (Located one : store.moved().follow(byPlace.keySet(), together -> findInOne(together, copyOf, found))) {
@@ -78,8 +83,10 @@ final class ObjectSearch {
         return found;
     }
 
-    /** They count as cold. In the order of archives, so that each index is read once. */
-    private <T> void findOnTape(Collection<T> copies, Function<T, Place> placeOf, Found<T> found) throws IOException {
+    /**
+     * Finds copies that are in no pack. Those that share an index on tape follow each other, so that it is read once.
+     */
+    private <T> void findAlone(Collection<T> copies, Function<T, Place> placeOf, Found<T> found) throws IOException {
         String last = "";
         for (T copy : copies.stream()
                 .sorted(Comparator.comparing(one -> placeOf.apply(one).object()))
@@ -88,8 +95,7 @@ final class ObjectSearch {
             objects += place.object().equals(last) ? 0 : 1;
             last = place.object();
             try {
-                store.inspect(place);
-                found.cold.add(copy);
+                (store.inspect(place).cold() ? found.cold : found.warm).add(copy);
             } catch (ObjectException e) {
                 found.fail(copy, e);
             }
@@ -131,7 +137,7 @@ final class ObjectSearch {
             List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {
         Place place = copies.getFirst().now();
         long readableBytes = -1;
-        if (place.isInPack() && !(why instanceof UnreadableObjectException)) {
+        if (!(why instanceof UnreadableObjectException)) {
             ObjectStorage.Info pack = store.storage().info(place.object());
             if (pack == null) {
                 return false;

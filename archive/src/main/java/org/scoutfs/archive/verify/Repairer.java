@@ -7,12 +7,12 @@ import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.record.OfflineContents;
-import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -28,20 +28,20 @@ final class Repairer {
     private final Volume volume;
     private final Sources sources;
     private final HostClock clock;
-    private final TapeWaits tape;
+    private final LoadWaits loads;
 
-    Repairer(Volume volume, Sources sources, HostClock clock, AgentLog log) {
-        this.tape = new TapeWaits(new Staging(volume, sources, clock, log, () -> false));
-        this.volume = volume;
-        this.sources = sources;
-        this.clock = clock;
+    Repairer(Staging staging) {
+        this.loads = new LoadWaits(staging);
+        this.volume = staging.volume();
+        this.sources = staging.sources();
+        this.clock = staging.clock();
     }
 
     /**
      * Replaces the copy of a file in one store.
      *
      * @throws DamagedObjectException if there is no sound copy anywhere
-     * @throws OnTapeException after it has asked for the file to be staged; call again
+     * @throws UnloadedException after it has asked for the file to be staged; call again
      */
     void repair(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store) throws IOException, FsException {
         Copier copier = new Copier(store, () -> false);
@@ -51,17 +51,19 @@ final class Repairer {
         OfflineContents contents = new OfflineContents(state.version(), state.size(), state.mtime());
         long size = state.size();
         if (state.offline() == 0) {
-            tape.arrived(ino);
+            loads.arrived(ino);
             copy = copier.copy(Copier.version(ino, state), file, true, GivenSum.isSum(given));
         } else {
             // The copy keeps its version: the file may have changed since, in blocks that are online.
             contents = sources.released(ino, file, state);
-            try (Sources.Source source = sources.openElsewhere(ino, file, contents, store)) {
-                copy = copier.copyWithSum(ino, source, contents.mtime(), state);
-                size = source.object().size();
-            } catch (OnTapeException e) {
-                tape.request(ino, e);
+            try (CopyReader source = sources.openElsewhere(ino, file, contents, store)) {
+                copy = copier.copy(ino, source, contents.mtime(), state);
+                size = source.size();
+            } catch (UnloadedException e) {
+                loads.request(ino, e);
                 throw e;
+            } catch (Copier.SourceException e) {
+                throw e.why();
             }
         }
         if (copy == null) {

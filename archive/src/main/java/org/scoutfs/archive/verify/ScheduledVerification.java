@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.Exclusion;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.store.VerifyState.Part;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
@@ -61,9 +60,9 @@ public final class ScheduledVerification {
             long budgetBytes, long everySeconds, @Nullable Long maxAgeSeconds, boolean restoreCold, boolean repair) {}
 
     /** @throws FsException if the store is not that of this volume and its history, or the volume is too old */
-    public ScheduledVerification(
-            Volume volume, ArchiveStore store, Sources sources, HostClock clock, AgentLog log, Options options)
+    public ScheduledVerification(ArchiveContext context, ArchiveStore store, Options options)
             throws FsException, IOException {
+        this.volume = context.volume();
         Ownership.requireOwner(volume, List.of(store));
         if (volume.indexes() == null) {
             throw new FsException(
@@ -77,12 +76,11 @@ public final class ScheduledVerification {
                     "the store " + store.location() + " is not verified on schedule, since " + broken
                             + ". If this is the volume in use, start its archive agent first");
         }
-        this.volume = volume;
+
         this.store = store;
-        this.clock = clock;
+        this.clock = context.clock();
         this.options = options;
-        this.verifier = new Verifier(
-                volume, store, sources, clock, log, new Verifier.Options(options.repair, options.restoreCold));
+        this.verifier = new Verifier(context, store, new Verifier.Options(options.repair, options.restoreCold));
         this.beganSeconds = clock.wallTime().seconds();
         VerifyState saved = saved(store);
         long maxAge = options.maxAgeSeconds != null ? options.maxAgeSeconds : saved == null ? 0 : saved.maxAgeSeconds();
@@ -262,7 +260,7 @@ public final class ScheduledVerification {
         Map<Long, FileFacts> files = new HashMap<>();
         facts.stream().filter(file -> !isLeftOut(file)).forEach(file -> files.put(file.ino(), file));
         Map<Long, CurrentCopy> copies = CurrentCopy.of(facts, store);
-        Set<Long> cold = options.restoreCold && !store.isTape() ? Set.of() : verifier.cold(copies.values());
+        Set<Long> cold = verifier.unread(copies.values());
         for (int first = 0, end = 0; first < entries.size(); first = end) {
             long spent = budget.spentBytes();
             for (; end < entries.size() && budget.spentBytes() - spent < STEP_BYTES; end++) {

@@ -67,8 +67,8 @@ final class SoundCopies {
     /** A cold copy has the length and the checksum with which it was written. */
     void compared(Place place) {
         cold++;
-        // tapes have one date for each cartridge
-        if (!store.isTape()) {
+        // Media in drives have one date each.
+        if (!store.layout().needsDrives()) {
             note(place, new ReadTimes.Times(0, clock.wallTime().seconds()));
         }
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.OfflineContents;
@@ -23,6 +24,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.stage.Sources;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -33,7 +35,11 @@ import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.store.VerifyRound;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -60,7 +66,9 @@ public final class Verifier {
 
     private final Volume volume;
     private final ArchiveStore store;
+    private final StoreSet stores;
     private final Sources sources;
+    private final boolean needsDrives;
     private final HostClock clock;
     private final AgentLog log;
     private final @Nullable Repairer repairer;
@@ -103,29 +111,27 @@ public final class Verifier {
      */
     record Options(boolean repair, boolean restoreCold) {}
 
-    /**
-     * @param sources all stores that were named
-     * @param repair whether damaged copies are replaced
-     */
-    public Verifier(Volume volume, ArchiveStore store, Sources sources, HostClock clock, AgentLog log, boolean repair)
-            throws IOException {
-        this(volume, store, sources, clock, log, new Options(repair, true));
+    /** @param repair whether damaged copies are replaced, from any store of the context */
+    public Verifier(ArchiveContext context, ArchiveStore store, boolean repair) throws IOException {
+        this(context, store, new Options(repair, true));
     }
 
-    Verifier(Volume volume, ArchiveStore store, Sources sources, HostClock clock, AgentLog log, Options options)
-            throws IOException {
-        this.volume = volume;
+    Verifier(ArchiveContext context, ArchiveStore store, Options options) throws IOException {
+        Staging staging = new Staging(context);
+        this.volume = context.volume();
         this.store = store;
-        this.sources = sources;
-        this.clock = clock;
-        this.log = log;
-        this.options = store.isTape() ? new Options(options.repair, false) : options;
-        this.repairer = options.repair ? new Repairer(volume, sources, clock, log) : null;
+        this.stores = context.stores();
+        this.sources = staging.sources();
+        this.clock = context.clock();
+        this.log = context.log();
+        this.needsDrives = store.layout().needsDrives();
+        this.options = needsDrives ? new Options(options.repair, false) : options;
+        this.repairer = options.repair ? new Repairer(staging) : null;
         this.run = new FileRun(volume, clock, log, this::verifyNow);
         this.sound = new SoundCopies(volume, store, clock, log);
         this.search = new ObjectSearch(store);
         this.tables = new TableRenewal(store, log, options.repair, Ownership.isOwner(volume, store));
-        this.earlier = new EarlierVerifier(volume, store, sources.stores(), clock, log, options, tables);
+        this.earlier = new EarlierVerifier(volume, store, stores.all(), clock, log, options, tables);
         this.moves = new LostMoves(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
     }
@@ -252,7 +258,7 @@ public final class Verifier {
                 done.add(one.copy().ino());
             }
             for (CurrentCopy copy : found.cold()) {
-                if (store.isTape() && (noted.contains(copy.ino()) || isSuspect(copy.place()))) {
+                if (noted.contains(copy.ino()) || isSuspect(copy.place())) {
                     continue;
                 }
                 sound.compared(copy.place());
@@ -317,12 +323,14 @@ public final class Verifier {
         return found;
     }
 
-    /** The files whose copies are cold. */
-    Set<Long> cold(Collection<CurrentCopy> copies) throws IOException {
-        return search.find(copies, CurrentCopy::place)
-                .unread()
-                .map(CurrentCopy::ino)
-                .collect(Collectors.toSet());
+    /** Returns the files whose copies are cold, and will only be compared. */
+    Set<Long> unread(Collection<CurrentCopy> copies) throws IOException {
+        return options.restoreCold
+                ? Set.of()
+                : search.find(copies, CurrentCopy::place)
+                        .unread()
+                        .map(CurrentCopy::ino)
+                        .collect(Collectors.toSet());
     }
 
     /** How many objects {@link #search} has asked the store for. */
@@ -405,7 +413,7 @@ public final class Verifier {
             }
             OfflineContents contents = sources.released(ino, file, state);
             boolean recorded = record != null && (record.version() == contents.version() || contents.grewSince(record));
-            if (!recorded && isExcluded(ino)) {
+            if (!recorded && isExcluded(ino) && isElsewhere(ino)) {
                 excluded++;
                 return;
             }
@@ -431,7 +439,7 @@ public final class Verifier {
                     DamagedCopies.note(volume, store, record, e);
                 }
                 repair(ino, file, state, e);
-                store.damage().remove(ino);
+                DamagedCopies.clear(volume, store, ino);
                 return;
             }
             removeNote(ino);
@@ -443,8 +451,17 @@ public final class Verifier {
 
     private void removeNote(long ino) throws FsException {
         if (noted.contains(ino)) {
-            tryToWrite(() -> store.damage().remove(ino));
+            tryToWrite(() -> DamagedCopies.clear(volume, store, ino));
         }
+    }
+
+    /** Whether a store that the volume still uses has the contents of a released file. */
+    private boolean isElsewhere(long ino) throws FsException {
+        Set<Long> usable = stores.settings().ids(KnownStore.State::isUsable);
+        stores.all().forEach(open -> usable.add(open.id()));
+        return facts(List.of(ino)).stream()
+                .flatMap(file -> FileStatus.seenByUser(file).offlineCopies().stream())
+                .anyMatch(record -> usable.contains(record.store()));
     }
 
     /** Whether a rule keeps a file from this store. */
@@ -459,14 +476,14 @@ public final class Verifier {
      */
     private boolean readOrCompare(VolumeFile file, Place place, @Nullable ArchiveRecord record, boolean current)
             throws FsException, IOException {
-        if (store.isTape()) {
-            return compareWithIndexes(place);
-        }
+
         String expected = record == null ? "" : record.sha256();
         String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
         String sum;
         try {
             sum = read(place, expected, current && (sound.addsSums() || given != null));
+        } catch (UnloadedException e) {
+            return compareWithIndexes(place);
         } catch (ColdObjectException e) {
             if (options.restoreCold) {
                 store.storage().orderRestore(e.name());
@@ -513,7 +530,7 @@ public final class Verifier {
         if (repairer == null) {
             throw why;
         }
-        if (store.isTape()) {
+        if (needsDrives) {
             throw new DamagedObjectException(
                     why.getMessage() + "; copies on tape are made anew by 'scoutfs tape repack'");
         }
@@ -535,6 +552,7 @@ public final class Verifier {
      */
     private String read(Place place, String expected, boolean wantsSum) throws IOException {
         try (StoredObject object = store.open(place)) {
+            object.requireLoaded();
             long stored = object.storedBytes();
             long holes = object.size() - stored;
             boolean summed = expected.isEmpty()
@@ -580,7 +598,7 @@ public final class Verifier {
     }
 
     public String summary() {
-        String compared = store.isTape() ? "; on tape, compared with the indexes " : "; cold, compared by checksum ";
+        String compared = needsDrives ? "; on tape, compared with the indexes " : "; cold, compared by checksum ";
         VerifyRound.Counts counts = sound.counts(run.failed());
         return "verified " + counts.copies() + " objects, " + sound.sizeBytes() + " bytes; damaged or missing "
                 + run.failed()

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
+import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 
@@ -20,6 +21,12 @@ public interface VolumeFile extends AutoCloseable {
      * @param offline blocks of 4 KiB that were released
      */
     record State(boolean regular, long size, long version, long online, long offline, Timespec mtime, Timespec ctime) {
+        /** Returns the state of a file that was read whole. */
+        public static State of(SmallFile file) {
+            int size = file.contents().length;
+            return new State(true, size, file.version(), Math.ceilDiv(size, BLOCK), 0, file.mtime(), file.ctime());
+        }
+
         public static State of(FileFacts file) {
             FileStat stat = file.stat();
             return new State(

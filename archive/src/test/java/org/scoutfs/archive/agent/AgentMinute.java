@@ -16,8 +16,8 @@ import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.Sources;
-import org.scoutfs.archive.stage.Stager;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
@@ -100,7 +100,7 @@ public final class AgentMinute {
                 StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
                 CatalogWork catalog = new CatalogWork(volume, work, mounts.host(), log)) {
             StoreReport report = new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log);
-            Stager stager = new Stager(staging, threads);
+            ProgramRecalls stager = new ProgramRecalls(staging, threads);
             for (int ms = 0; ms < MINUTE_MS; ms += POLL_MS) {
                 if (ms % PASS_MS == 0) {
                     work.pass(false);

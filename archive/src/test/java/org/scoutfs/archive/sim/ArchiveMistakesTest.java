@@ -46,7 +46,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "a file that changes before its record is set gets nothing",
-                        "copy/FileArchiver.record",
+                        "copy/FileResults.record",
                         "setRecord",
                         "busy files are saved"),
                 leftOut(
@@ -102,10 +102,15 @@ class ArchiveMistakesTest {
                 leftOut(
                         31,
                         "a file that a rule leaves out gets no mark",
-                        "copy/RuleFilter.excluded",
+                        "copy/DueFiles.excluded",
                         "change",
                         "all files are in|its users ask for|lacks"),
-                leftOut(14, "stage requests are not served", "stage/StageQueue.turn", "run", "its users ask for"));
+                leftOut(
+                        14,
+                        "stage requests are not served",
+                        "stage/RequestedRecalls.turn",
+                        "run",
+                        "its users ask for"));
     }
 
     private static Arguments leftOut(long seed, String name, String where, String call, String finding) {

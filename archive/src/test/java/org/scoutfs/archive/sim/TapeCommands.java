@@ -1,9 +1,9 @@
 package org.scoutfs.archive.sim;
 
 import java.util.List;
-import org.scoutfs.archive.agent.JobKinds;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;
 import org.scoutfs.archive.tape.jobs.JobReport;

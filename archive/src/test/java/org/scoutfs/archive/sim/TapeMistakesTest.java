@@ -41,7 +41,7 @@ class TapeMistakesTest {
                 Arguments.of(
                         new Mistake(
                                 "the position is saved past files that wait for tape",
-                                "archive/copy/TapePositions.next",
+                                "archive/copy/SafePositions.next",
                                 "hasPassed",
                                 Edit.TRUE),
                         "all files are in|its users ask for|lacks",

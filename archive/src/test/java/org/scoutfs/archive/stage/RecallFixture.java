@@ -236,7 +236,7 @@ final class RecallFixture {
     }
 
     /** @return "done", or the errno with which the program has failed */
-    String serve(Stager stager, CompletableFuture<String> program) throws Exception {
+    String serve(ProgramRecalls stager, CompletableFuture<String> program) throws Exception {
         for (int i = 0; !program.isDone(); i++) {
             stager.serve();
             poll(i);

@@ -25,12 +25,12 @@ class RecallTest {
     private static final int BOB = 1001;
 
     private RecallFixture f;
-    private Stager stager;
+    private ProgramRecalls stager;
 
     @BeforeEach
     void mount(@TempDir Path directory) throws Exception {
         f = new RecallFixture(directory);
-        stager = new Stager(f.staging, new SameThread());
+        stager = new ProgramRecalls(f.staging, new SameThread());
     }
 
     private String read(int uid, List<Long> inos) throws Exception {
@@ -82,7 +82,7 @@ class RecallTest {
             f.archiveAndRelease();
             f.request(ALICE, List.of(zeros));
 
-            assertThat(new StageQueue(f.staging, stager, new SameThread(), 1, () -> true).drain())
+            assertThat(new RequestedRecalls(f.staging, stager, new SameThread(), 1, () -> true).drain())
                     .isTrue();
 
             assertThat(f.online(List.of(zeros))).hasSize(1);
@@ -178,7 +178,7 @@ class RecallTest {
         f.run(() -> {
             List<Long> files = f.released(20, 100);
             Volume tight = f.withSpace(() -> new Volume.Space(100 << 20, 9 << 20));
-            stager = new Stager(f.staging(tight), new SameThread());
+            stager = new ProgramRecalls(f.staging(tight), new SameThread());
 
             assertThat(read(ALICE, files.subList(0, 3))).isEqualTo("done");
 
@@ -221,7 +221,7 @@ class RecallTest {
                     .containsExactly("1000 77", "1001 77");
             List<Runnable> threads = new ArrayList<>();
             try (Workers one = new Workers("stage", 1, (_, work) -> threads.add(work))) {
-                stager = new Stager(f.staging, one);
+                stager = new ProgramRecalls(f.staging, one);
                 stager.serve();
                 f.node.host.threads().platform("stage", threads.getFirst());
                 for (CompletableFuture<String> program : programs) {
@@ -237,7 +237,7 @@ class RecallTest {
     void withoutRecallsOnlyRequestedFilesAreWaitedFor() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(10, 100);
-            stager = new Stager(f.staging, new SameThread(), false);
+            stager = new ProgramRecalls(f.staging, new SameThread(), false);
             f.request(BOB, files.subList(0, 2));
 
             assertThat(read(ALICE, files.subList(0, 2))).isEqualTo("done");

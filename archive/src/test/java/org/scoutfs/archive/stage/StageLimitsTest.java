@@ -60,7 +60,7 @@ class StageLimitsTest {
         long film = f.released(bytes(1, 8 * PART));
         long small = f.released(bytes(2, 5000));
         free(2L * PART + 8192);
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
 
         f.volume.somebodyReads(film, PART / FakeVolume.BLOCK);
         stager.serve();

@@ -30,8 +30,8 @@ class StageQueueTest {
     private static final int BOB = -2;
 
     private RecallFixture f;
-    private Stager stager;
-    private StageQueue queue;
+    private ProgramRecalls stager;
+    private RequestedRecalls queue;
 
     @BeforeEach
     void mount(@TempDir Path directory) throws Exception {
@@ -40,8 +40,8 @@ class StageQueueTest {
     }
 
     private void use(Staging staging) {
-        stager = new Stager(staging, new SameThread());
-        queue = new StageQueue(staging, stager, new SameThread(), 1, () -> true);
+        stager = new ProgramRecalls(staging, new SameThread());
+        queue = new RequestedRecalls(staging, stager, new SameThread(), 1, () -> true);
     }
 
     @Test
@@ -185,7 +185,7 @@ class StageQueueTest {
         f.run(() -> {
             List<Long> files = f.released(2, 100);
             AtomicInteger asked = new AtomicInteger();
-            queue = new StageQueue(f.staging, stager, new SameThread(), 1, () -> asked.incrementAndGet() > 1);
+            queue = new RequestedRecalls(f.staging, stager, new SameThread(), 1, () -> asked.incrementAndGet() > 1);
             assertThat(queue.round()).isFalse();
             assertThat(asked).hasValue(0);
 

@@ -57,7 +57,7 @@ class StagerTest {
     void whoeverWaitsForAnotherPartMeanwhileIsNext() throws Exception {
         byte[] contents = bytes(1, 4 * PART);
         long ino = f.released(contents);
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
         AtomicBoolean once = new AtomicBoolean();
         f.volume.meanwhile = (call, i) -> {
             if (call == FakeVolume.Call.STAGE && once.compareAndSet(false, true)) {
@@ -106,7 +106,7 @@ class StagerTest {
         byte[] contents = bytes(1, 5000);
         long ino = f.released(contents);
         f.volume.somebodyReads(ino, 0);
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
         Path away = Files.move(f.root, dir.resolve("away"));
         Files.createDirectory(f.root);
         stager.serve();
@@ -126,7 +126,7 @@ class StagerTest {
         long ino = f.released(bytes(1, 5000));
         f.volume.somebodyReads(ino, 0);
         f.volume.stageFails = Errno.ENOSPC;
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
         stager.serve();
         assertThat(f.volume.waiting).hasSize(1);
         assertThat(f.lines.toString()).contains("no space on the data device");
@@ -144,7 +144,7 @@ class StagerTest {
         long good = f.released(bytes(2, 5000));
         f.volume.somebodyReads(bad, 0);
         f.volume.stageFails = Errno.EIO;
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
         stager.serve();
         f.volume.stageFails = null;
         f.volume.somebodyReads(good, 0);
@@ -191,7 +191,7 @@ class StagerTest {
                 f.volume.grow(i, 3 * PART);
             }
         };
-        Stager stager = f.stager();
+        ProgramRecalls stager = f.stager();
         stager.serve();
         stager.serve();
         assertThat(f.volume.inode(ino).bytes).isEqualTo(Arrays.copyOf(contents, 3 * PART));

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.report.LibraryReport;
 import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledFile;
@@ -24,6 +23,9 @@ import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.JobSite;
+import org.scoutfs.archive.tape.kind.TapeOutlook;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.tape.sim.SimulatedLibrary;
 import org.scoutfs.tape.sim.Timing;
 

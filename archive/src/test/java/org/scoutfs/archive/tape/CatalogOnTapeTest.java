@@ -19,6 +19,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Limits;
@@ -33,10 +34,13 @@ class CatalogOnTapeTest {
     private Path directory;
 
     private static List<String> catalogMembers(ArchiveStore store, String barcode) throws IOException {
-        CartridgeRecord record = store.tape().cartridges().get(barcode);
+        CartridgeRecord record = TapeStores.data(store).cartridges().get(barcode);
         List<String> names = new ArrayList<>();
         for (int number = 1; number <= record.last().fileNumber(); number++) {
-            store.tape().archive(new Address(barcode, record.label().labelling(), number, 0)).members().stream()
+            TapeStores.data(store)
+                    .archive(new Address(barcode, record.label().labelling(), number, 0))
+                    .members()
+                    .stream()
                     .filter(member -> member.file().kind() == SourceFile.Kind.CATALOG)
                     .forEach(member -> names.add(member.file().path().latin1()));
         }
@@ -94,7 +98,7 @@ class CatalogOnTapeTest {
         site.run(() -> {
             site.addStore("A", 1, 20 * MIB, SMALL);
             ArchiveStore store = site.stores().getFirst();
-            TapeSettings made = store.tape().settings();
+            TapeSettings made = TapeStores.data(store).settings();
             Limits eager = new Limits(4 * MIB, 8 * MIB, 12 * MIB, MIB, 8);
             new TapeSettings(made.host(), made.library(), eager, 500, made.blockBytes(), Set.of())
                     .write(store.storage());

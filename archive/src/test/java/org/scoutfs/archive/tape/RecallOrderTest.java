@@ -21,6 +21,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.drives.CartridgeReader;
 import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.library.Mount;
@@ -71,7 +72,10 @@ class RecallOrderTest {
                 barcode -> new SimulatedCartridge(barcode, (each + 1L) << 16, SimulatedCartridge.LTO9_BYTES));
         // staging makes states, and their copies would load a cartridge too
         ArchiveStore store = site.stores().getFirst();
-        store.tape().settings().withBatches(SINGLE.batchBytes(), 1_000_000).write(store.storage());
+        TapeStores.data(store)
+                .settings()
+                .withBatches(SINGLE.batchBytes(), 1_000_000)
+                .write(store.storage());
         List<Long> files = new ArrayList<>();
         for (int i = 0; i < cartridges * each; i++) {
             files.add(site.create("%05d".formatted(i), 100));
@@ -125,8 +129,10 @@ class RecallOrderTest {
         long start = site.host.clock().nanoTime();
         try (Libraries libraries = new Libraries(stores, site.access(0), site.host, site.log::info)) {
             for (long ino : files) {
-                TapePiece piece = store.tape().pieces(site.origin(ino, 0)).getFirst();
-                Label label = store.tape().cartridgeOf(piece.address()).label();
+                TapePiece piece =
+                        TapeStores.data(store).pieces(site.origin(ino, 0)).getFirst();
+                Label label =
+                        TapeStores.data(store).cartridgeOf(piece.address()).label();
                 try (Mount mount = libraries.of(store).mount(label.barcode(), () -> false)) {
                     new CartridgeReader(store, mount, label, false)
                             .read(piece, piece.member().parts().getFirst(), MemorySegment.ofArray(new byte[100]));

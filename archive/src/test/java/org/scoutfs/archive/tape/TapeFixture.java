@@ -40,11 +40,12 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
-import org.scoutfs.archive.store.TapeObject;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeObject;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -222,9 +223,9 @@ public final class TapeFixture {
         try (Libraries libraries = new Libraries(List.of(store), access, host, log::info)) {
             for (String barcode : barcodes) {
                 try (Mount mount = libraries.of(store).mount(barcode, () -> false)) {
-                    Label label = Label.create(host, store.tape().store(), barcode, settings.blockBytes());
+                    Label label = Label.create(host, TapeStores.data(store).store(), barcode, settings.blockBytes());
                     Cartridge.label(mount.drive(), label);
-                    store.tape().cartridges().put(CartridgeRecord.of(label));
+                    TapeStores.data(store).cartridges().put(CartridgeRecord.of(label));
                 }
             }
         }

@@ -8,9 +8,21 @@ public final class AbsentException extends IOException {
 
     private final String barcode;
 
+    private final boolean outside;
+
     public AbsentException(String barcode, String message) {
+        this(barcode, message, false);
+    }
+
+    AbsentException(String barcode, String message, boolean outside) {
         super(message);
         this.barcode = barcode;
+        this.outside = outside;
+    }
+
+    /** Whether the cartridge is not in the library at all, rather than stuck or in the wrong place. */
+    public boolean isOutside() {
+        return outside;
     }
 
     /** Empty if any cartridge would have done. */

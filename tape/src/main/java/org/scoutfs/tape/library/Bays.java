@@ -174,7 +174,11 @@ final class Bays {
                 stock.inMailSlots,
                 wanted(),
                 stock.stuck(),
-                stock.leftOut,
+                stock.leftOut.stream().map(Stock.LeftOut::text).toList(),
+                stock.leftOut.stream()
+                        .map(Stock.LeftOut::barcode)
+                        .filter(barcode -> !barcode.isEmpty())
+                        .toList(),
                 loads,
                 problem));
     }

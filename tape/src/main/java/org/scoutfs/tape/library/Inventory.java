@@ -14,8 +14,8 @@ import org.scoutfs.tape.device.Element;
 
 /** The elements of a changer at one moment. */
 record Inventory(List<Element> elements) {
-    /** @param leftOut why the other cartridges cannot be mounted */
-    record Usable(Set<String> barcodes, List<String> leftOut) {}
+    /** @param leftOut the other cartridges */
+    record Usable(Set<String> barcodes, List<Stock.LeftOut> leftOut) {}
 
     List<Element> of(Element.Type type) {
         return elements.stream().filter(element -> element.type() == type).toList();
@@ -69,14 +69,15 @@ record Inventory(List<Element> elements) {
     Usable usable(List<Bay> bays) {
         List<Element> ours =
                 bays.stream().flatMap(bay -> elementOf(bay).stream()).toList();
-        List<String> leftOut = new ArrayList<>();
+        List<Stock.LeftOut> leftOut = new ArrayList<>();
         Map<String, List<Element>> places = new TreeMap<>();
         for (Element element : elements) {
             if (!element.full() || element.cleaning() || element.type() == Element.Type.MAIL_SLOT) {
                 continue;
             }
             if (element.barcode().isEmpty()) {
-                leftOut.add("the cartridge in element " + element.address() + " has no readable barcode; give it one");
+                leftOut.add(new Stock.LeftOut(
+                        "", "the cartridge in element " + element.address() + " has no readable barcode; give it one"));
             } else {
                 places.computeIfAbsent(element.barcode(), _ -> new ArrayList<>())
                         .add(element);
@@ -87,11 +88,15 @@ record Inventory(List<Element> elements) {
             Element first = at.getFirst();
             String name = "cartridge " + barcode;
             if (at.size() > 1) {
-                leftOut.add(name + " is in the elements "
-                        + at.stream().map(Element::address).toList() + "; take out all but one");
+                leftOut.add(new Stock.LeftOut(
+                        barcode,
+                        name + " is in the elements "
+                                + at.stream().map(Element::address).toList() + "; take out all but one"));
             } else if (first.type() == Element.Type.DRIVE && !ours.contains(first)) {
-                leftOut.add(name + " is in a drive that this host does not have (element " + first.address()
-                        + "); connect the drive, or move the cartridge to a slot");
+                leftOut.add(new Stock.LeftOut(
+                        barcode,
+                        name + " is in a drive that this host does not have (element " + first.address()
+                                + "); connect the drive, or move the cartridge to a slot"));
             } else {
                 barcodes.add(barcode);
             }

@@ -10,6 +10,7 @@ import org.scoutfs.tape.device.TapeAlert;
  * @param barcodes as {@link Library#barcodes}
  * @param inMailSlots barcodes
  * @param leftOut a sentence for each cartridge that is there, but not among the barcodes
+ * @param leftOutBarcodes of those among them that have one
  * @param loads since the library was opened
  * @param problem why the devices cannot be reached; else empty
  */
@@ -21,6 +22,7 @@ public record LibraryState(
         List<String> wanted,
         List<String> stuck,
         List<String> leftOut,
+        List<String> leftOutBarcodes,
         long loads,
         String problem) {
     /** A drive that is being drained is in use until its mount ends. */

@@ -180,7 +180,8 @@ final class Operator implements Loader {
             bays.holds(bay, full, barcode);
             bays.stock.found(barcode.isEmpty() ? Set.of() : Set.of(barcode));
             bays.stock.leftOut = full && barcode.isEmpty()
-                    ? List.of("the cartridge in " + bay + " has no readable label; label it, or take another")
+                    ? List.of(new Stock.LeftOut(
+                            "", "the cartridge in " + bay + " has no readable label; label it, or take another"))
                     : List.of();
             bays.known = true;
             bays.problem("");

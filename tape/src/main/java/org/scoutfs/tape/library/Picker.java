@@ -187,7 +187,8 @@ final class Picker {
         bays.change(() -> {
             bays.all.forEach(bay -> show(now, bay));
             usable.leftOut().stream()
-                    .filter(text -> !bays.stock.leftOut.contains(text))
+                    .filter(one -> !bays.stock.leftOut.contains(one))
+                    .map(Stock.LeftOut::text)
                     .forEach(bays::log);
             bays.stock.leftOut = usable.leftOut();
             bays.stock.inMailSlots =

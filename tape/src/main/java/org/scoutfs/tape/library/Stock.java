@@ -16,7 +16,15 @@ final class Stock {
     private record Stuck(String why, long retryNanos) {}
 
     List<String> inMailSlots = List.of();
-    List<String> leftOut = List.of();
+    List<LeftOut> leftOut = List.of();
+
+    /**
+     * A cartridge that is there, and cannot be mounted.
+     *
+     * @param barcode empty if it has none
+     * @param text a sentence that says why
+     */
+    record LeftOut(String barcode, String text) {}
 
     private final Map<String, Stuck> stuck = new TreeMap<>();
     private final Map<String, Long> wantedNanos = new TreeMap<>();
@@ -71,16 +79,17 @@ final class Stock {
     AbsentException absent(String barcode) {
         Stuck why = stuck.get(barcode);
         String name = "cartridge " + ShownText.of(barcode);
-        return new AbsentException(
-                barcode,
-                why != null
-                        ? name + " is stuck: " + why.why
-                        : inMailSlots.contains(barcode)
-                                ? name + " is in a mail slot; import it"
-                                : leftOut.stream()
-                                        .filter(text -> text.startsWith(name + " "))
-                                        .findFirst()
-                                        .orElse(name + " is absent; insert it"));
+        if (why != null) {
+            return new AbsentException(barcode, name + " is stuck: " + why.why);
+        }
+        if (inMailSlots.contains(barcode)) {
+            return new AbsentException(barcode, name + " is in a mail slot; import it");
+        }
+        return leftOut.stream()
+                .filter(other -> other.barcode.equals(barcode))
+                .findFirst()
+                .map(other -> new AbsentException(barcode, other.text))
+                .orElseGet(() -> new AbsentException(barcode, name + " is absent; insert it", true));
     }
 
     private void expire(long now) {

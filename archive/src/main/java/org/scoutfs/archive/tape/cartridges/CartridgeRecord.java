@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Place;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 

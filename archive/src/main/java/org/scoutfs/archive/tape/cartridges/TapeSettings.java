@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.Fields;
+import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 
@@ -22,7 +24,8 @@ import org.scoutfs.tape.cartridge.Limits;
  * @param drained serial numbers of drives that are not used
  */
 public record TapeSettings(
-        String host, String library, Limits limits, long waitSeconds, int blockBytes, Set<String> drained) {
+        String host, String library, Limits limits, long waitSeconds, int blockBytes, Set<String> drained)
+        implements NewStore.DriveSettings {
     public static final long DEFAULT_WAIT_SECONDS = 1800;
 
     public static final String NAME = "tape/settings";
@@ -80,6 +83,7 @@ public record TapeSettings(
                         .collect(Collectors.toSet()));
     }
 
+    @Override
     public void write(ObjectStorage storage) throws IOException {
         storage.put(
                 NAME,

@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
@@ -70,7 +71,7 @@ public record Attachment(
     /** Null if they are missing or damaged. */
     private static @Nullable TapeSettings readable(ArchiveStore store) throws IOException {
         try {
-            return store.tape().settings();
+            return TapeStores.data(store).settings();
         } catch (IOException e) {
             if (e.getCause() instanceof NoSuchFileException || e.getCause() instanceof IllegalArgumentException) {
                 store.checkPresent();

@@ -5,11 +5,12 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.store.Place;
-import org.scoutfs.archive.store.TapeReader;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.layout.OnTapeException;
+import org.scoutfs.archive.tape.layout.TapeReader;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
@@ -45,7 +46,6 @@ public final class CartridgeReader implements TapeReader {
         return failure;
     }
 
-    @Override
     public boolean reads(long storeId) {
         return storeId == store.id();
     }
@@ -115,7 +115,7 @@ public final class CartridgeReader implements TapeReader {
 
     private void mark(IOException why) throws IOException {
         if (marks) {
-            store.tape().cartridges().change(label, record -> record.failed(Reason.of(why))
+            TapeStores.data(store).cartridges().change(label, record -> record.failed(Reason.of(why))
                     .atLeast(CartridgeRecord.State.SUSPECT));
         }
     }

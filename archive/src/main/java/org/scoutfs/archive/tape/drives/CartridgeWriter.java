@@ -14,6 +14,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.Appender;
@@ -63,7 +64,7 @@ public final class CartridgeWriter implements AutoCloseable {
     public CartridgeWriter(
             ArchiveStore store, Libraries libraries, Host host, BooleanSupplier stop, Listener listener) {
         this.store = store;
-        this.data = store.tape();
+        this.data = TapeStores.data(store);
         this.libraries = libraries;
         this.host = host;
         this.stop = stop;

@@ -1,9 +1,9 @@
 package org.scoutfs.archive.tape.drives;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.scoutfs.archive.store.FetchedCopies.ORDERS;
-import static org.scoutfs.archive.store.FetchedCopies.PIECES;
-import static org.scoutfs.archive.store.FetchedCopies.RESULTS;
+import static org.scoutfs.archive.tape.layout.FetchedCopies.ORDERS;
+import static org.scoutfs.archive.tape.layout.FetchedCopies.PIECES;
+import static org.scoutfs.archive.tape.layout.FetchedCopies.RESULTS;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.FetchedCopies;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.layout.FetchedCopies;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
@@ -168,7 +169,7 @@ public final class Fetcher {
         }
         for (Map.Entry<Address, Long> order : orders.entrySet()) {
             Address origin = order.getKey();
-            List<TapePiece> pieces = store.tape().pieces(origin);
+            List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
             List<TapePiece> missing = missing(origin, pieces);
             List<TapePiece> here = missing.stream()
                     .filter(piece -> present.contains(piece.address().barcode()))
@@ -291,7 +292,7 @@ public final class Fetcher {
                 || !in.mount.barcode().equals(address.barcode())
                 || clock.nanoTime() - in.sinceNanos >= TURN_NANOS && in.mount.othersWaitNanos() >= TURN_NANOS) {
             unmount();
-            CartridgeRecord record = store.tape().cartridgeOf(address);
+            CartridgeRecord record = TapeStores.data(store).cartridgeOf(address);
             if (record == null) {
                 throw new IOException("the cartridge " + address.barcode() + " was repacked meanwhile");
             }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
@@ -39,8 +40,8 @@ public final class Libraries implements AutoCloseable {
         this.host = host;
         this.log = log;
         for (ArchiveStore store : stores) {
-            if (store.isTape()) {
-                TapeSettings read = store.tape().settings();
+            if (TapeStores.is(store)) {
+                TapeSettings read = TapeStores.data(store).settings();
                 if (read.host().equalsIgnoreCase(access.hostName().get())) {
                     settings.put(store.id(), read);
                 } else {
@@ -48,19 +49,6 @@ public final class Libraries implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private Libraries(Libraries earlier) {
-        this.access = earlier.access;
-        this.host = earlier.host;
-        this.log = earlier.log;
-        settings.putAll(earlier.settings);
-        elsewhere.putAll(earlier.elsewhere);
-    }
-
-    /** New ones with the same settings, after these were closed. No store is asked. */
-    public Libraries reopened() {
-        return new Libraries(this);
     }
 
     /** Whether this process drives one library for both. */
@@ -133,7 +121,7 @@ public final class Libraries implements AutoCloseable {
         changing.lock();
         try {
             TapeSettings own = settings(store);
-            TapeSettings stored = store.tape().settings();
+            TapeSettings stored = TapeStores.data(store).settings();
             if (!stored.host().equalsIgnoreCase(own.host()) || !stored.library().equals(own.library())) {
                 throw new IOException(store.location() + " was attached to another library since the agent on "
                         + own.host() + " began: restart the agents");

@@ -12,6 +12,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
 import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
@@ -29,7 +30,7 @@ public final class Barcodes {
      */
     public static List<String> resolve(JobContext job, List<String> typed) throws IOException {
         Set<String> known = new TreeSet<>();
-        job.store().tape().cartridges().all().forEach(record -> known.add(record.barcode()));
+        TapeStores.data(job.store()).cartridges().all().forEach(record -> known.add(record.barcode()));
         try {
             known.addAll(job.library().barcodes());
         } catch (IOException e) {
@@ -50,7 +51,7 @@ public final class Barcodes {
 
     /** Whether a store has a record of a cartridge, be it damaged. */
     static boolean knows(ArchiveStore store, String barcode) throws IOException {
-        CartridgeRecords records = store.tape().cartridges();
+        CartridgeRecords records = TapeStores.data(store).cartridges();
         return records.get(barcode) != null || records.damaged().contains(barcode);
     }
 
@@ -64,7 +65,7 @@ public final class Barcodes {
     /** Null unless another store of this process knows it. */
     static @Nullable ArchiveStore otherOwner(JobContext job, String barcode) throws IOException {
         for (ArchiveStore store : job.stores()) {
-            if (store.isTape() && store.id() != job.store().id() && knows(store, barcode)) {
+            if (TapeStores.is(store) && store.id() != job.store().id() && knows(store, barcode)) {
                 return store;
             }
         }
@@ -75,7 +76,7 @@ public final class Barcodes {
     static boolean isForeign(JobContext job, String barcode) throws IOException {
         return !knows(job.store(), barcode)
                 && !hasTraces(job, barcode)
-                && !job.store().tape().cartridges().wasRetired(barcode);
+                && !TapeStores.data(job.store()).cartridges().wasRetired(barcode);
     }
 
     /** @throws BadArgumentException if it is another store's, or neither the store nor the library knows of it */
@@ -101,7 +102,7 @@ public final class Barcodes {
         return present
                 || state.inMailSlots().contains(barcode)
                 || state.stuck().contains(barcode)
-                || state.leftOut().stream().anyMatch(text -> text.startsWith("cartridge " + barcode + " "));
+                || state.leftOutBarcodes().contains(barcode);
     }
 
     /** Empty if it is a barcode. */

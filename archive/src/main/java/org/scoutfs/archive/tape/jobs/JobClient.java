@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
@@ -104,7 +105,7 @@ public final class JobClient {
         if (lock == null) {
             lock = store.tryLock();
             if (lock != null) {
-                store.tape().forget();
+                TapeStores.data(store).forget();
                 runner = new JobRunner(site, store, () -> !isHeld());
             }
         }

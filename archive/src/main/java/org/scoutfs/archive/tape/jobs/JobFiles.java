@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.tape.cartridges.Fields;
 
 /**
  * The objects of jobs. Each has one writer: the command for {@code ID.request} and {@code ID.stop}, the holder of the

@@ -2,7 +2,7 @@ package org.scoutfs.archive.tape.jobs;
 
 import java.util.List;
 import java.util.Locale;
-import org.scoutfs.archive.tape.cartridges.Fields;
+import org.scoutfs.archive.store.Fields;
 
 /**
  * How far a job is.

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.tape.jobs;
 
 import java.util.List;
-import org.scoutfs.archive.tape.cartridges.Fields;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.libc.ShownText;
 
 /**

@@ -8,6 +8,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Cartridge;
@@ -41,7 +42,7 @@ public final class LabelJob {
 
     private LabelJob(JobContext job) throws IOException {
         this.job = job;
-        this.data = job.store().tape();
+        this.data = TapeStores.data(job.store());
         this.library = job.library();
     }
 

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Counted;
-import org.scoutfs.error.Reason;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.library.AbsentException;
 import org.scoutfs.tape.library.Library;
@@ -57,7 +56,7 @@ public final class LibraryJobs {
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
-                boolean absent = e instanceof AbsentException && Reason.of(e).endsWith("insert it");
+                boolean absent = e instanceof AbsentException missing && missing.isOutside();
                 job.problem(barcode + " is not exported", absent ? notThere(job, barcode) : e);
             }
         }

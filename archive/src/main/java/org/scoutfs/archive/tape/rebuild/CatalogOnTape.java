@@ -18,6 +18,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.CartridgeWriter;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
@@ -63,7 +64,8 @@ public final class CatalogOnTape {
     /** Null if there is none, or its cartridge is suspect, lost or erased. */
     public @Nullable Copy last() throws IOException {
         CopyNote note = CopyNote.read(storage, CopyNote.LATEST);
-        CartridgeRecord on = note == null ? null : store.tape().cartridges().get(note.barcode());
+        CartridgeRecord on =
+                note == null ? null : TapeStores.data(store).cartridges().get(note.barcode());
         return note != null && on != null && note.isOn(on.label()) && on.state().compareTo(State.SUSPECT) < 0
                 ? new Copy(note.stamp(), note.seq(), note.stateSeconds())
                 : null;
@@ -177,7 +179,8 @@ public final class CatalogOnTape {
                 case HISTORY -> storage.info(StoreHistory.NAME) == null ? new byte[0] : storage.get(StoreHistory.NAME);
                 case SETTINGS -> storage.get(TapeSettings.NAME);
                 case CARTRIDGES ->
-                    CartridgeRecord.encodeAll(store.tape().cartridges().all());
+                    CartridgeRecord.encodeAll(
+                            TapeStores.data(store).cartridges().all());
                 case STATE -> state.text();
             };
         } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.tape.cartridges.Fields;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.tape.cartridge.Label;
 
 /**

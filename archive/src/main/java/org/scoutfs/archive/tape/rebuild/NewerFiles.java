@@ -11,6 +11,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
@@ -30,9 +31,9 @@ final class NewerFiles {
             throws FsException, IOException {
         SortedMap<String, Long> counts = new TreeMap<>();
         CatalogLookup lookup = catalog.lookup(state);
-        for (CartridgeRecord record : store.tape().cartridges().all()) {
+        for (CartridgeRecord record : TapeStores.data(store).cartridges().all()) {
             for (int number = record.last().fileNumber(); number > 0; number--) {
-                Archive archive = store.tape()
+                Archive archive = TapeStores.data(store)
                         .archive(new Address(record.barcode(), record.label().labelling(), number, 0));
                 long after = archive == null ? 0 : archive.written().seconds() - state.unixSeconds();
                 if (after < -SEARCHED_SECONDS) {

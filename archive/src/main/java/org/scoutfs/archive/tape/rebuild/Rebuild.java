@@ -27,6 +27,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -87,7 +88,7 @@ public final class Rebuild {
     public void passOver(List<ArchiveStore> stores) throws IOException {
         for (ArchiveStore store : stores) {
             for (CartridgeRecord record :
-                    store.isTape() ? store.tape().cartridges().all() : List.<CartridgeRecord>of()) {
+                    TapeStores.is(store) ? TapeStores.data(store).cartridges().all() : List.<CartridgeRecord>of()) {
                 if (record.state().compareTo(State.UNSEEN) < 0) {
                     storeOf.put(record.barcode(), record.label().store());
                 }

@@ -21,6 +21,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 
@@ -41,7 +42,7 @@ public final class WarmPlace {
 
     /** Of a store that is open in this process. */
     public static WarmPlace of(ArchiveStore store) {
-        return new WarmPlace(store.storage(), store.id(), store.tape());
+        return new WarmPlace(store.storage(), store.id(), TapeStores.data(store));
     }
 
     /**
@@ -57,7 +58,7 @@ public final class WarmPlace {
         }
         if (storage.info(NewStore.MARK) != null) {
             ArchiveStore store = ArchiveStore.openControl(storage, 0);
-            if (!store.isTape()) {
+            if (!TapeStores.is(store)) {
                 throw new PlaceInUseException(storage.location() + " is an archive store, and not one on tape");
             }
             return of(store);

@@ -15,6 +15,7 @@ import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Cartridge;
@@ -37,7 +38,7 @@ public final class CartridgeCheck {
     private CartridgeCheck(JobContext job) {
         this.job = job;
         this.store = job.store();
-        this.data = store.tape();
+        this.data = TapeStores.data(store);
     }
 
     public static void run(JobContext job) throws FsException, IOException {

@@ -9,6 +9,7 @@ import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.drives.CartridgeReader;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Reason;
 import org.scoutfs.tape.cartridge.Archive;
@@ -57,7 +58,7 @@ final class CartridgeScan {
     CartridgeScan(JobContext job, CartridgeTurns turns, Place after, Consumer<String> report) {
         this.report = report;
         this.job = job;
-        this.data = job.store().tape();
+        this.data = TapeStores.data(job.store());
         this.turns = turns;
         this.label = turns.label();
         this.last = after;

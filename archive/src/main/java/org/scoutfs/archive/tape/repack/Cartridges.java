@@ -7,6 +7,7 @@ import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.BadArgumentException;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Label;
 
 /** How the jobs of this package get at the cartridges of their store. */
@@ -36,7 +37,7 @@ final class Cartridges {
     }
 
     static CartridgeRecord record(JobContext job, String barcode) throws IOException {
-        CartridgeRecord record = job.store().tape().cartridges().get(barcode);
+        CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(barcode);
         if (record == null) {
             throw new BadArgumentException("the store has no sound record of the cartridge " + barcode
                     + "; if it is one of its own, 'scoutfs tape verify' makes that anew");
@@ -46,7 +47,7 @@ final class Cartridges {
 
     /** As it is now. */
     static CartridgeRecord record(JobContext job, Label label) throws IOException {
-        CartridgeRecord record = job.store().tape().cartridges().get(label.barcode());
+        CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(label.barcode());
         if (record == null || !record.label().equals(label)) {
             throw new IOException("the cartridge " + label.barcode() + " was labelled anew or retired meanwhile");
         }

@@ -5,6 +5,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 
 /** {@code scoutfs tape lose}. Its arguments are barcodes. It moves no cartridge. */
 public final class Losses {
@@ -23,8 +24,7 @@ public final class Losses {
     }
 
     private static void lose(JobContext job, String barcode) throws IOException {
-        job.store()
-                .tape()
+        TapeStores.data(job.store())
                 .cartridges()
                 .change(Cartridges.record(job, barcode).label(), record -> record.atLeast(State.LOST));
         job.print(
@@ -34,7 +34,7 @@ public final class Losses {
     /** Nothing is known of what has happened to it meanwhile, so it is suspect. */
     private static void undo(JobContext job, String barcode) throws IOException {
         CartridgeRecord before = Cartridges.record(job, barcode);
-        job.store().tape().cartridges().change(before.label(), CartridgeRecord::found);
+        TapeStores.data(job.store()).cartridges().change(before.label(), CartridgeRecord::found);
         job.print(barcode
                 + (before.state() == State.LOST
                         ? " can be read again, and is suspect until 'scoutfs tape verify' has read it"

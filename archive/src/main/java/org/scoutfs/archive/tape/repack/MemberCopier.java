@@ -16,12 +16,12 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.NoCartridgeException;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.value.ByteSizes;
@@ -152,7 +152,7 @@ final class MemberCopier {
 
     private static boolean request(Staging staging, long ino) throws IOException {
         try {
-            staging.requestFromTape(ino);
+            staging.requestLoad(ino);
             return true;
         } catch (DamagedObjectException | FsException e) {
             return false;

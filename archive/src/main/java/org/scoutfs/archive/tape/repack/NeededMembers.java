@@ -13,6 +13,7 @@ import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
@@ -40,7 +41,7 @@ final class NeededMembers {
     /** @param destinations the barcodes on which copies count */
     NeededMembers(JobContext job, Label label, Predicate<String> destinations) {
         this.job = job;
-        this.data = job.store().tape();
+        this.data = TapeStores.data(job.store());
         this.label = label;
         this.destinations = destinations;
     }
@@ -52,7 +53,7 @@ final class NeededMembers {
 
     /** In some tape files. */
     boolean forEach(IntPredicate tapeFiles, Visitor visitor) throws IOException {
-        DeadCopies notes = job.store().deadCopies();
+        DeadCopies notes = TapeStores.deadCopies(job.store());
         unknown.clear();
         int last = data.lastArchive(Cartridges.record(job, label));
         for (int number = 1; number <= last; number++) {

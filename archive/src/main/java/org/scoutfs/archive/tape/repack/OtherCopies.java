@@ -2,9 +2,7 @@ package org.scoutfs.archive.tape.repack;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.stage.Staging;
@@ -12,8 +10,9 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.OnTapeException;
-import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -29,11 +28,13 @@ import org.scoutfs.tape.cartridge.SourceFile;
  * the member's sums decide whether bytes are the right ones. One thread.
  */
 final class OtherCopies implements PieceContents.Parts, AutoCloseable {
+    private static final String NO_COPY = "no other store has a sound copy";
+
     private final Staging staging;
     private final ArchiveStore store;
     private final Member member;
     private final long ino;
-    private final Map<ArchiveStore, StoredObject> objects = new LinkedHashMap<>();
+    private @Nullable CopyReader elsewhere;
     private @Nullable VolumeFile file;
 
     OtherCopies(Staging staging, ArchiveStore store, Member member) {
@@ -85,7 +86,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
 
     private boolean isOnline(VolumeFile open, Member.Part part, MemorySegment to) throws FsException {
         try {
-            return staging.driveReads()
+            return staging.onlineReads()
                             .readFully(ino, open, part.number() * member.partBytes(), to, member.bytesOf(part))
                     && matches(part, to);
         } catch (FsException e) {
@@ -98,48 +99,29 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
 
     private void readFromStores(VolumeFile open, Member.Part part, boolean offline, MemorySegment to)
             throws FsException, IOException {
-        IOException why = new DamagedObjectException("no other store has a sound copy");
-        ArchiveStore coldStore = null;
-        ColdObjectException cold = null;
-        for (ArchiveStore other : staging.sources().stores()) {
+        try {
+            CopyReader source = elsewhere(open);
+            if (part.number() >= source.endPart()
+                    || source.readPart(part.number(), to).byteSize() < member.bytesOf(part)
+                    || !matches(part, to)) {
+                throw new DamagedObjectException(NO_COPY);
+            }
+        } catch (UnloadedException e) {
             // Another tape store is reached by staging, which leaves online blocks as they are.
-            if (other.id() == store.id() || other.isTape() && !offline) {
-                continue;
-            }
-            try {
-                StoredObject object = object(open, other);
-                if (part.number() < object.endPart()
-                        && object.readPart(part.number(), to).byteSize() >= member.bytesOf(part)
-                        && matches(part, to)) {
-                    return;
-                }
-            } catch (ColdObjectException e) {
-                if (cold == null || e instanceof OnTapeException) {
-                    coldStore = other;
-                    cold = e;
-                }
-            } catch (IOException e) {
-                why = e instanceof ObjectException ? why : e;
-            }
+            throw offline ? e : new DamagedObjectException(NO_COPY);
         }
-        if (coldStore != null && cold != null && !coldStore.isTape()) {
-            coldStore.storage().orderRestore(cold.name());
-        }
-        throw cold == null ? why : cold;
     }
 
-    private StoredObject object(VolumeFile open, ArchiveStore other) throws FsException, IOException {
-        StoredObject object = objects.get(other);
-        if (object == null) {
+    private CopyReader elsewhere(VolumeFile open) throws FsException, IOException {
+        if (elsewhere == null) {
             SourceFile source = member.file();
             OfflineContents contents = new OfflineContents(
                     source.dataVersion(),
                     source.sizeBytes(),
                     new Timespec(source.mtime().seconds(), source.mtime().nanos()));
-            object = other.open(staging.sources().find(ino, open, contents, other));
-            objects.put(other, object);
+            elsewhere = staging.sources().openElsewhere(ino, open, contents, store);
         }
-        return object;
+        return elsewhere;
     }
 
     private boolean matches(Member.Part part, MemorySegment bytes) {
@@ -151,8 +133,8 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
         if (file != null) {
             file.close();
         }
-        for (StoredObject object : objects.values()) {
-            object.close();
+        if (elsewhere != null) {
+            elsewhere.close();
         }
     }
 }

@@ -12,11 +12,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.tape.cartridges.Fields;
+import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
@@ -37,7 +38,7 @@ final class ReadBack {
 
     ReadBack(JobContext job, Label source) throws IOException {
         this.job = job;
-        this.data = job.store().tape();
+        this.data = TapeStores.data(job.store());
         this.source = source;
         try {
             Fields note = Fields.decode(job.store().storage().get(PREFIX + source.barcode()));

@@ -16,6 +16,7 @@ import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.tape.cartridge.Address;
@@ -53,7 +54,7 @@ public final class Repack {
     private Repack(JobContext job, List<String> to, boolean retire) {
         this.job = job;
         this.store = job.store();
-        this.data = store.tape();
+        this.data = TapeStores.data(store);
         this.to = to;
         this.retire = retire;
     }

@@ -10,8 +10,9 @@ import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
-import org.scoutfs.archive.store.TapeObject;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.layout.TapeObject;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.SourceFile;
 
@@ -22,7 +23,7 @@ final class TapeDamage {
     /** Notes the copy of a piece that cannot be read, unless it is read elsewhere or a later version has a note. */
     static void note(ArchiveStore store, TapePiece piece, DamagedObjectException why) throws IOException {
         Address origin = Objects.requireNonNullElse(piece.member().origin(), piece.address());
-        List<TapePiece> pieces = store.tape().pieces(origin);
+        List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
         if (pieces.stream().noneMatch(other -> other.address().equals(piece.address()))) {
             return;
         }

@@ -16,6 +16,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.device.Drive;
@@ -30,7 +31,7 @@ class CartridgeJobsTest {
     private JobBench bench = new JobBench(2);
 
     private List<String> recorded() throws IOException {
-        return bench.store().tape().cartridges().all().stream()
+        return TapeStores.data(bench.store()).cartridges().all().stream()
                 .map(CartridgeRecord::barcode)
                 .toList();
     }
@@ -67,7 +68,7 @@ class CartridgeJobsTest {
                     .map(bench::insert)
                     .toList();
             Stream.of("D1", "D2", "D3").forEach(bench::insert);
-            String own = bench.store().tape().store();
+            String own = TapeStores.data(bench.store()).store();
             prepare("A1", CartridgeJobsTest::writeFile);
             prepare("A2", drive -> Cartridge.label(drive, label("foreign", "A2")));
             prepare("A3", drive -> {
@@ -173,10 +174,9 @@ class CartridgeJobsTest {
                     .tape()
                     .cartridges()
                     .put(CartridgeRecord.of(label("other", "B1")));
-            bench.store()
-                    .tape()
+            TapeStores.data(bench.store())
                     .cartridges()
-                    .put(CartridgeRecord.of(label(bench.store().tape().store(), "SHELF")));
+                    .put(CartridgeRecord.of(label(TapeStores.data(bench.store()).store(), "SHELF")));
             bench.agent();
 
             for (String kind : List.of("label", "verify", "lose", "export")) {
@@ -215,7 +215,7 @@ class CartridgeJobsTest {
             assertThat(bench.command("drain", "--undo", used.serial())).endsWith("was not drained");
             assertThat(agent.site.libraries().of(agent.stores.getFirst()).drives())
                     .isEqualTo(2);
-            assertThat(bench.store().tape().settings().drained()).isEmpty();
+            assertThat(TapeStores.data(bench.store()).settings().drained()).isEmpty();
         });
     }
 
@@ -233,7 +233,7 @@ class CartridgeJobsTest {
                     .last()
                     .asString()
                     .contains("restart them on all hosts");
-            TapeSettings settings = bench.store().tape().settings();
+            TapeSettings settings = TapeStores.data(bench.store()).settings();
             assertThat(settings.host()).isEqualTo("host1");
             assertThat(settings.limits().batchBytes()).isEqualTo(1L << 30);
             assertThat(settings.drained()).hasSize(1);
@@ -243,7 +243,7 @@ class CartridgeJobsTest {
             bench.place().put("tape/settings", new byte[] {1});
             assertThat(new Attachment(null, null, 5L).attach(ArchiveStore.open(bench.place(), 1), elsewhere))
                     .hasSize(2);
-            assertThat(bench.store().tape().settings().waitSeconds()).isEqualTo(5);
+            assertThat(TapeStores.data(bench.store()).settings().waitSeconds()).isEqualTo(5);
         });
     }
 }

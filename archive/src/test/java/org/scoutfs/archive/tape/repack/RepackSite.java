@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import org.scoutfs.archive.agent.JobKinds;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.stage.Sources;
@@ -24,6 +23,7 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
@@ -33,6 +33,7 @@ import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.JobRequest;
 import org.scoutfs.archive.tape.jobs.JobSite;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.library.Library;
@@ -122,11 +123,11 @@ final class RepackSite {
     }
 
     CartridgeRecord record(String barcode) throws IOException {
-        return store().tape().cartridges().get(barcode);
+        return TapeStores.data(store()).cartridges().get(barcode);
     }
 
     List<TapePiece> pieces(long ino) throws Exception {
-        return store().tape().pieces(site.origin(ino, 0));
+        return TapeStores.data(store()).pieces(site.origin(ino, 0));
     }
 
     List<String> barcodes(long ino) throws Exception {

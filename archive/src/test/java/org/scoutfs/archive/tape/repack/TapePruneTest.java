@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -49,7 +50,7 @@ class TapePruneTest {
     }
 
     private boolean has(Address origin) throws IOException {
-        return !jobs.store().tape().pieces(origin).isEmpty();
+        return !TapeStores.data(jobs.store()).pieces(origin).isEmpty();
     }
 
     @Test
@@ -63,12 +64,14 @@ class TapePruneTest {
             long reads = site.library.drive(0).count(SimulatedDrive.READ);
 
             assertThat(jobs.prune(true).bytes()).isEqualTo(4 * MIB + 7);
-            assertThat(jobs.store().deadCopies().of(removed.archive())).isEmpty();
+            assertThat(TapeStores.deadCopies(jobs.store()).of(removed.archive()))
+                    .isEmpty();
             assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 1 objects, 4194311 bytes; kept 1");
             assertThat(jobs.prune(false).objects()).isZero();
 
             assertThat(site.library.drive(0).count(SimulatedDrive.READ)).isEqualTo(reads);
-            assertThat(jobs.store().deadCopies().neededBytes(jobs.record("A0"))).isEqualTo(100);
+            assertThat(TapeStores.deadCopies(jobs.store()).neededBytes(jobs.record("A0")))
+                    .isEqualTo(100);
             assertThat(jobs.job("repack", "A0")).contains("copied 100.00 B").endsWith("ok");
             assertThat(has(removed)).isFalse();
             assertThat(jobs.names("tape/dead/")).isEmpty();
@@ -111,7 +114,10 @@ class TapePruneTest {
     /** As after a return to a snapshot. */
     private void beginHistory() throws Exception {
         try (VolumeFile root = site.volume.open(Vfs.ROOT_INO, Volume.Access.READ)) {
-            root.setRecord("scoutfs.hide.archive_history." + jobs.store().tape().store(), "snapshot");
+            root.setRecord(
+                    "scoutfs.hide.archive_history."
+                            + TapeStores.data(jobs.store()).store(),
+                    "snapshot");
         }
         site.archive();
     }
@@ -129,12 +135,12 @@ class TapePruneTest {
             jobs.store().storage().delete(jobs.names("catalog/"));
 
             jobs.prune(false);
-            assertThat(jobs.store().deadCopies().of(first.archive())).doesNotContain(first.offset());
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).doesNotContain(first.offset());
 
             site.write(kept, 0, 10);
             site.archive();
             jobs.prune(false);
-            assertThat(jobs.store().deadCopies().of(first.archive())).contains(first.offset());
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).contains(first.offset());
         });
     }
 }

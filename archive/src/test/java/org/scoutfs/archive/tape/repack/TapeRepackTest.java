@@ -25,6 +25,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.archive.tape.rebuild.WarmPlace;
 import org.scoutfs.host.WallTime;
@@ -102,7 +103,7 @@ class TapeRepackTest {
         run(2, () -> {
             site.addStore("A", 2, 40 * MIB, LIMITS);
             List<Long> files = releasedFiles();
-            String id = jobs.store().tape().store();
+            String id = TapeStores.data(jobs.store()).store();
             assertThat(jobs.job("repack", "A0")).endsWith("it is free\nok");
 
             site.places.set(0, directory.resolve("new"));
@@ -256,7 +257,7 @@ class TapeRepackTest {
             assertThat(jobs.job("repack", "A0")).contains("lacks the index of tape file 1", "is kept");
 
             jobs.store().storage().delete(jobs.names("tape/archives/A0/"));
-            jobs.store().tape().cartridges().put(empty);
+            TapeStores.data(jobs.store()).cartridges().put(empty);
             assertThat(jobs.job("repack", "A0")).endsWith("it is free\nok");
             jobs.assertStaged(files);
         });

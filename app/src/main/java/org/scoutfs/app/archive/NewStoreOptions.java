@@ -1,0 +1,136 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.PlaceInUseException;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.Attachment;
+import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** How a new store keeps its contents. */
+final class NewStoreOptions {
+    static final String ONLY_DEVICE = "auto";
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec spec;
+
+    @Option(
+            names = "--packed",
+            description = "Put small files together into objects of 64 MiB, for tape gateways and for millions of small"
+                    + " files. Buckets are always packed.")
+    private boolean packed;
+
+    @Option(
+            names = "--contents",
+            paramLabel = "PLACE",
+            description = "Keep the contents of files in this empty directory or bucket, such as one that takes only"
+                    + " a cold class. The store has all else, and remembers the place with its options.")
+    private @Nullable String contents;
+
+    @Option(
+            names = "--tape",
+            paramLabel = "DEVICE",
+            arity = "0..1",
+            fallbackValue = ONLY_DEVICE,
+            description = "Keep the contents of files on tape (experimental), with this changer or single drive, as"
+                    + " /dev/sgN; default: the only one. The store has all else.")
+    private @Nullable String tape;
+
+    @Mixin
+    private BatchOptions batches = new BatchOptions();
+
+    boolean isEmpty() {
+        return !packed && contents == null && tape == null;
+    }
+
+    /** Refuses options that do not go together, or not with so many stores. */
+    void check(int stores) throws FsException {
+        if (tape != null && (packed || contents != null)) {
+            throw new ParameterException(spec.commandLine(), "--tape goes with neither --packed nor --contents");
+        }
+        if (tape != null && tape.isBlank()) {
+            throw new ParameterException(spec.commandLine(), "--tape takes a device such as /dev/sg4, or nothing");
+        }
+        if (tape == null && !batches.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--batch and --wait need --tape");
+        }
+        Attachment _ = attachment();
+        if (contents != null && stores > 1) {
+            throw new FsException(Errno.EINVAL, "--contents is for one store: make each with a command of its own");
+        }
+    }
+
+    private @Nullable Attachment attachment() {
+        return tape == null ? null : batches.with(tape.equals(ONLY_DEVICE) ? null : tape);
+    }
+
+    /** Makes an empty place a store of a volume, and says so. */
+    void make(String place, StorageOptions options, Volume volume, Host host, AgentLog log) throws FsException {
+        boolean packs = packed || Storages.isRemote(contents == null ? place : contents);
+        NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
+        try (ObjectStorage control = open(place, options, volume, host)) {
+            TapeSettings settings = tapeSettings(volume);
+            if (settings != null) {
+                made.create(control, settings);
+            } else if (contents == null) {
+                made.create(control);
+            } else {
+                try (ObjectStorage other = open(Storages.fullPlace(contents, options), options, volume, host)) {
+                    made.create(control, other);
+                }
+            }
+            String exposure = control.isRemote()
+                    ? ""
+                    : ArchiveStore.openControl(control, made.id()).exposure();
+            if (!exposure.isEmpty()) {
+                log.problem(ArchiveTrouble.exposed(exposure));
+            }
+            log.plain("%s is the archive store of the volume with fsid %016x"
+                    .formatted(Storages.shown(place), volume.fsid()));
+            if (settings != null) {
+                log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label'");
+            }
+        } catch (IOException e) {
+            Errno errno = e instanceof PlaceInUseException ? Errno.EEXIST : Failures.errno(e);
+            throw new FsException(errno, "cannot make a store: " + Reason.of(e), e);
+        }
+    }
+
+    private @Nullable TapeSettings tapeSettings(Volume volume) throws FsException, IOException {
+        Attachment attachment = attachment();
+        if (attachment != null && volume.indexes() == null) {
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "a tape store needs format version 2: unmount, and run 'scoutfs change-format-version'");
+        }
+        return attachment == null ? null : attachment.settings(TapeAccess.ofHost());
+    }
+
+    private static ObjectStorage open(String place, StorageOptions options, Volume volume, Host host)
+            throws FsException, IOException {
+        if (!Storages.isRemote(place)) {
+            ArchiveTarget.requireOutside(volume, NameText.path(place));
+        }
+        return Storages.open(place, options, host);
+    }
+}

@@ -1,0 +1,71 @@
+package org.scoutfs.app.archive;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stores.Setting;
+import picocli.CommandLine.Option;
+
+/** The settings of a volume that are also options of an agent. */
+final class PolicyOptions {
+    @Option(
+            names = "--release-after",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "Release files that were not changed, archived or staged for this time.")
+    private @Nullable Long releaseAfter;
+
+    @Option(
+            names = "--high-water",
+            paramLabel = "PERCENT",
+            description =
+                    "Release files when the data device is this full, first those that were changed or staged longest"
+                            + " ago.")
+    private @Nullable Long highWater;
+
+    @Option(
+            names = "--low-water",
+            paramLabel = "PERCENT",
+            description = "Stop releasing when the data device is only this full. Default: 10 less than --high-water.")
+    private @Nullable Long lowWater;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "With --high-water, keep files that were archived or staged within this time. Default: 10m.")
+    private @Nullable Long keep;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "Copy a file when it was unchanged for this time. Large files wait longer, up to an hour;"
+                    + " a file that keeps changing is copied after six times its wait. Default: 10s.")
+    private @Nullable Long settle;
+
+    /** Returns those that the user has given. */
+    Map<Setting, Long> given() {
+        Map<Setting, Long> given = new EnumMap<>(Setting.class);
+        put(given, Setting.RELEASE_AFTER, releaseAfter);
+        put(given, Setting.HIGH_WATER, highWater);
+        put(given, Setting.LOW_WATER, lowWater);
+        put(given, Setting.KEEP, keep);
+        put(given, Setting.SETTLE, settle);
+        return given;
+    }
+
+    private static void put(Map<Setting, Long> given, Setting setting, @Nullable Long value) {
+        if (value != null) {
+            given.put(setting, value);
+        }
+    }
+
+    /** Returns what is wrong with the watermarks among some values; empty if nothing is. */
+    static String problem(Map<Setting, Long> values) {
+        long high = values.getOrDefault(Setting.HIGH_WATER, Setting.HIGH_WATER.unset());
+        return values.getOrDefault(Setting.LOW_WATER, 0L) > Math.max(0, high)
+                ? "--low-water must not be above --high-water"
+                : high <= 0 ? "--high-water must be above 0" : "";
+    }
+}

@@ -1,0 +1,149 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.cli.output.ListingCommand;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.output.Row;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code scoutfs archive settings}. */
+@Command(
+        name = "settings",
+        description = {
+            "Show or change when files are archived and released, and how much of the past is kept.",
+            "The volume keeps the settings, so the agents of all hosts follow them within seconds. An option of an"
+                    + " agent overrides the setting of its name."
+        },
+        footer = {
+            "",
+            "Spans of time: 90s, 1h30m, 30d, 2w.",
+            "",
+            "Examples:",
+            "  scoutfs archive settings -p /mnt/volume",
+            "  scoutfs archive settings -p /mnt/volume --high-water 85 --low-water 75 --keep-past 90d",
+            "  scoutfs archive settings -p /mnt/volume --unset release-after"
+        })
+final class SettingsCommand extends ListingCommand {
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Mixin
+    private PolicyOptions policy = new PolicyOptions();
+
+    @Option(
+            names = "--keep-past",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "Have prune keep deleted and overwritten files, and the states of the volume, for this time."
+                    + " Default: 1d.")
+    private @Nullable Long keepPast;
+
+    @Option(names = "--unset", paramLabel = "NAME", split = ",", description = "Give this setting its default again.")
+    private List<String> unset = List.of();
+
+    @Override
+    protected void list(Output out) throws FsException, IOException {
+        Map<Setting, Long> given = policy.given();
+        if (keepPast != null) {
+            given.put(Setting.KEEP_PAST, keepPast);
+        }
+        List<Setting> removed = unset.stream().map(this::setting).toList();
+        if (!Collections.disjoint(removed, given.keySet())) {
+            throw mistake("a setting is both given and unset");
+        }
+        if (Stream.of(Setting.HIGH_WATER, Setting.LOW_WATER)
+                .map(water -> given.getOrDefault(water, 0L))
+                .anyMatch(percent -> percent < 0 || percent > 100)) {
+            throw mistake("a watermark is a percentage from 0 to 100");
+        }
+        try (Host host = Host.system();
+                VolumeStores stores = new VolumeStores(
+                        mount.get(), host, ArchiveTarget.log(commandLine().getCommandSpec()))) {
+            out.row(new Values(
+                    given.isEmpty() && removed.isEmpty()
+                            ? stores.settings()
+                            : stores.change(present -> change(present, given, removed))));
+        }
+    }
+
+    private Setting setting(String word) {
+        return Stream.of(Setting.values())
+                .filter(setting -> setting.word().equalsIgnoreCase(word.replace('_', '-')))
+                .findFirst()
+                .orElseThrow(() -> mistake("there is no setting '" + ShownText.of(word) + "', only "
+                        + Stream.of(Setting.values()).map(Setting::word).collect(Collectors.joining(", "))));
+    }
+
+    private ArchiveSettings change(ArchiveSettings present, Map<Setting, Long> given, List<Setting> removed) {
+        ArchiveSettings next = present;
+        for (Setting setting : Setting.values()) {
+            if (given.containsKey(setting) || removed.contains(setting)) {
+                next = next.with(setting, given.get(setting));
+            }
+        }
+        String problem = PolicyOptions.problem(next.values());
+        if (!problem.isEmpty()) {
+            throw mistake(problem);
+        }
+        return next;
+    }
+
+    private record Values(ArchiveSettings settings) implements Row {
+        @Override
+        public String text() {
+            StringBuilder text = new StringBuilder();
+            for (Setting setting : Setting.values()) {
+                text.append("%-14s %s%s\n"
+                        .formatted(
+                                setting.word() + ":",
+                                shown(setting),
+                                settings.values().containsKey(setting) ? "" : " (default)"));
+            }
+            return text.toString();
+        }
+
+        private String shown(Setting setting) {
+            long value = settings.value(setting);
+            return switch (setting) {
+                case HIGH_WATER -> value > 100 ? "none" : value + " %";
+                case LOW_WATER -> value < 0 ? "10 less than high-water" : value + " %";
+                default -> value < 0 ? "never" : span(value);
+            };
+        }
+
+        /** Returns a time as the options take it. */
+        private static String span(long seconds) {
+            long[] units = {86_400, 3600, 60, 1};
+            StringBuilder text = new StringBuilder();
+            long left = seconds;
+            for (int i = 0; i < units.length; left %= units[i++]) {
+                if (left >= units[i]) {
+                    text.append(left / units[i]).append("dhms".charAt(i));
+                }
+            }
+            return seconds == 0 ? "0" : text.toString();
+        }
+
+        @Override
+        public void fields(FieldSink to) {
+            for (Setting setting : Setting.values()) {
+                to.signed(setting.word().replace('-', '_'), settings.value(setting));
+            }
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs archive store add}. */
+@Command(
+        name = "add",
+        description = {
+            "Give a volume a store under a name.",
+            "An empty directory or bucket becomes a new store, and the agents copy all files into it. The place has to"
+                    + " be the same on all hosts. Its options are kept with it, but no credentials.",
+            "If the place has a store of this volume already, the volume takes that one: also to rename it, to note"
+                    + " its new place or options, or to take it back after retire or lose."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  scoutfs archive store add -p /mnt/volume cold /mnt/cold --packed",
+            "  scoutfs archive store add -p /mnt/volume far s3://bucket/volume --endpoint https://s3.example.org"
+        })
+final class StoreAddCommand extends CommandWithHelp implements Callable<Integer> {
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Call it so in commands and rules: up to 32 letters, digits, dots, dashes and underscores.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PREFIX.")
+    private String given = "";
+
+    @Mixin
+    private NewStoreOptions layout = new NewStoreOptions();
+
+    @Mixin
+    private S3Options buckets = new S3Options();
+
+    @Override
+    public Integer call() throws FsException, IOException {
+        if (!KnownStore.NAME.matcher(name).matches()) {
+            throw mistake("'" + ShownText.of(name)
+                    + "' is no name for a store: begin with a letter or a digit, and use up to 32 letters,"
+                    + " digits, '.', '-' and '_'");
+        }
+        if (given.isBlank()) {
+            throw mistake("PLACE is a directory, or s3://BUCKET/PREFIX");
+        }
+        layout.check(1);
+        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
+        try (Host host = Host.system();
+                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
+            String place = Storages.fullPlace(given, buckets.forMount(ArchiveTarget.mountPoint(mount.get())));
+            boolean exists = hasStore(place, host);
+            if (!exists) {
+                requireFree(stores.settings(), 0, place);
+                layout.make(place, buckets, stores.volume(), host, log);
+            } else if (!layout.isEmpty()) {
+                log.problem(Storages.withoutOptions(place) + " is a store already, and keeps its layout");
+            }
+            try (ArchiveStore store = Storages.openStore(place, buckets, host)) {
+                requireUsable(stores, store);
+                long now = host.clock().wallTime().seconds();
+                stores.change(present -> with(present, store.id(), place, now));
+                log.plain("the volume has the store " + name
+                        + (Ownership.isOwner(stores.volume(), store)
+                                ? "; its agents archive into it"
+                                : "; it belongs to another volume, so files are only staged from it"));
+            }
+        }
+        return 0;
+    }
+
+    private boolean hasStore(String place, Host host) throws IOException {
+        try (ObjectStorage storage = Storages.open(place, buckets, host)) {
+            return Storages.hasPlace(place) && storage.info(NewStore.MARK) != null;
+        }
+    }
+
+    private void requireUsable(VolumeStores stores, ArchiveStore store) throws FsException, IOException {
+        ArchiveSettings settings = stores.settings();
+        if (settings.store(store.id()) == null && !Handover.mayAdopt(stores.volume(), store)) {
+            Ownership.requireReader(stores.volume(), mount.get(), store);
+        }
+        for (Path directory : store.directories()) {
+            ArchiveTarget.requireOutside(stores.volume(), directory);
+        }
+        if (store.recordName().equals(ArchiveStore.RECORD)) {
+            // This refuses a second store of version 1 or 2.
+            stores.open(with(settings, store.id(), store.location(), 0)).close();
+        }
+    }
+
+    /** An empty place of a store in use is mostly the mount point of a file system that is not mounted. */
+    private void requireFree(ArchiveSettings settings, long id, String place) throws FsException {
+        for (KnownStore other : settings.stores()) {
+            if (other.id() != id && other.state().isUsable() && other.isCalled(place)) {
+                throw new FsException(
+                        Errno.EEXIST,
+                        "the store " + other.shown() + " should be in that place, and is not",
+                        new Advice("mount it; if it is gone, run 'scoutfs archive store lose " + other.name()
+                                + "' first"));
+            }
+            if (other.id() != id && other.name().equals(name)) {
+                throw new FsException(
+                        Errno.EEXIST,
+                        "the volume has the store " + other.shown() + " already, which is "
+                                + other.state().word(),
+                        new Advice("choose another name"));
+            }
+        }
+    }
+
+    private ArchiveSettings with(ArchiveSettings present, long id, String place, long nowSeconds) throws FsException {
+        requireFree(present, id, place);
+        KnownStore before = present.store(id);
+        long since = before != null && before.state() == KnownStore.State.ACTIVE ? before.sinceSeconds() : nowSeconds;
+        return present.with(new KnownStore(id, name, place, KnownStore.State.ACTIVE, false, 0, since));
+    }
+}

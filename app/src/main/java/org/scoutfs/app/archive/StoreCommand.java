@@ -1,0 +1,26 @@
+package org.scoutfs.app.archive;
+
+import org.scoutfs.cli.command.CommandWithHelp;
+import picocli.CommandLine.Command;
+
+/** {@code scoutfs archive store}. */
+@Command(
+        name = "store",
+        description = {
+            "Add, list, retire and give up the stores of a volume.",
+            "The volume knows its stores, so other commands need no --store. Agents follow a change within seconds."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  scoutfs archive store add -p /mnt/volume cold /mnt/cold",
+            "  scoutfs archive store list -p /mnt/volume",
+            "  scoutfs archive store retire -p /mnt/volume cold"
+        },
+        subcommands = {StoreAddCommand.class, StoreListCommand.class, StoreRetireCommand.class, StoreLoseCommand.class})
+final class StoreCommand extends CommandWithHelp implements Runnable {
+    @Override
+    public void run() {
+        throw mistake("name what to do: add, list, retire, lose");
+    }
+}

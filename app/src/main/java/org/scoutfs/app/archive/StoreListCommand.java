@@ -1,0 +1,93 @@
+package org.scoutfs.app.archive;
+
+import java.util.HexFormat;
+import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.status.StrandedFiles;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.cli.output.ListingCommand;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code scoutfs archive store list}. */
+@Command(
+        name = "list",
+        description = {"List the stores of a volume, and the files that only a store has which it no longer uses."},
+        footer = {
+            "",
+            "States:",
+            "  active    it gets copies",
+            "  retiring  it is only read; 'retire' has not ended",
+            "  retired   another store has all that it had",
+            "  lost      it was given up",
+            "  omitted   an agent was started with other stores after --store",
+            "",
+            "Example:",
+            "  scoutfs archive store list -p /mnt/volume"
+        })
+final class StoreListCommand extends ListingCommand {
+    private static final int MAX_NAMED = 20;
+
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Override
+    protected void list(Output out) throws FsException {
+        try (Host host = Host.system();
+                VolumeStores stores = new VolumeStores(
+                        mount.get(), host, ArchiveTarget.log(commandLine().getCommandSpec()))) {
+            ArchiveSettings settings = stores.settings();
+            if (settings.stores().isEmpty()) {
+                remark("the volume has no store: 'scoutfs archive store add' gives it one");
+                return;
+            }
+            int width = settings.stores().stream()
+                    .mapToInt(store -> store.name().length())
+                    .reduce(4, Math::max);
+            String form = "%-" + width + "s  %-8s  %-19s  %s\n";
+            out.decoration(form.formatted("NAME", "STATE", "SINCE", "PLACE"));
+            for (KnownStore store : settings.stores()) {
+                String line = form.formatted(
+                        store.name(),
+                        store.state().word(),
+                        LocalTimes.text(store.sinceSeconds()),
+                        ShownText.of(store.place()));
+                out.row(NamedValues.shownAs(line)
+                        .text("name", store.name())
+                        .text("store", HexFormat.of().toHexDigits(store.id()))
+                        .text("state", store.state().word())
+                        .unsigned("since", store.sinceSeconds())
+                        .text("place", store.place()));
+            }
+            NamedValues stranded = new NamedValues(NamedValues.Style.COLON);
+            if (addStranded(stores.volume(), settings, stranded)) {
+                out.decoration("\n");
+                out.row(stranded);
+            }
+        }
+    }
+
+    /** Adds the files that only lost and omitted stores have. Returns false if the volume has no such stores. */
+    static boolean addStranded(Volume volume, ArchiveSettings settings, NamedValues values) throws FsException {
+        StrandedFiles found = StrandedFiles.read(volume, settings);
+        if (found == null) {
+            return false;
+        }
+        values.unsigned("only_in_unused_stores", found.count());
+        if (found.next() != null) {
+            values.text("search", "not complete; the agent searches for more such files");
+        }
+        int number = 0;
+        for (long ino : found.first().stream().limit(MAX_NAMED).toList()) {
+            values.text("only_in_unused_store_" + ++number, volume.name(ino));
+        }
+        return true;
+    }
+}

@@ -1,0 +1,144 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.retire.Retirement;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.tape.drives.OwnFetcher;
+import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs archive store retire}. */
+@Command(
+        name = "retire",
+        description = {
+            "Copy all that a store has into another one, so that it can be switched off.",
+            "That includes the earlier states, with the deleted and overwritten files that they keep. The store gets"
+                    + " no more copies from the start, and the files of its rules go to all other stores. Agents run"
+                    + " meanwhile.",
+            "Nothing is deleted. If the command is interrupted, repeat it: it goes on where it was."
+        },
+        footer = {
+            "",
+            "Ends with 1 if copies are damaged. Repair them and repeat the command, or give them up with 'scoutfs"
+                    + " archive store lose --force'.",
+            "",
+            "Example:",
+            "  scoutfs archive store add -p /mnt/volume new /mnt/new",
+            "  scoutfs archive store retire -p /mnt/volume cold"
+        })
+final class StoreRetireCommand extends CommandWithHelp implements Callable<Integer> {
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Parameters(paramLabel = "STORE", description = "Its name or its place.")
+    private String name = "";
+
+    @Option(
+            names = "--to",
+            paramLabel = "STORE",
+            description = "Copy into this store. Default: the active directory or bucket that was added last.")
+    private @Nullable String to;
+
+    @Override
+    public Integer call() throws FsException, IOException, InterruptedException {
+        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
+        try (Host host = Host.system();
+                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
+            KnownStore known = stores.find(name);
+            if (known.state() == KnownStore.State.RETIRED) {
+                log.plain(switchOff(known));
+                return 0;
+            }
+            // A store that was omitted or lost is opened, too.
+            ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
+            try (StoreSet opened = stores.open(settings)) {
+                ArchiveStore store = require(opened, known);
+                ArchiveStore heir = heir(stores, opened, known);
+                log.plain("copying from " + known.shown() + " to " + opened.shown(heir.id()));
+                Retirement.Result result;
+                try (OwnFetcher _ = TapeStores.is(store)
+                        ? new OwnFetcher(List.of(store), TapeAccess.ofHost(), host, log::problem)
+                        : null) {
+                    result = new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
+                }
+                log.plain(
+                        "copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
+                                + "; the past has " + Counted.of(result.states(), "state"));
+                if (result.failed() > 0) {
+                    throw new FsException(
+                            Errno.EIO,
+                            "the store " + known.shown() + " is not retired, since "
+                                    + Counted.of(result.failed(), "copy or state is", "copies or states are")
+                                    + " damaged",
+                            new Advice(
+                                    "run 'scoutfs archive verify --all --repair' and repeat this, or give them up with"
+                                            + " 'scoutfs archive store lose --force "
+                                            + known.name() + "'"));
+                }
+                log.plain(switchOff(known));
+            }
+        }
+        return 0;
+    }
+
+    private static String switchOff(KnownStore store) {
+        return "the store " + store.shown() + " is retired, and may be switched off";
+    }
+
+    private static ArchiveStore require(StoreSet opened, KnownStore known) throws FsException {
+        ArchiveStore store = opened.store(known.id());
+        if (store == null) {
+            throw new FsException(
+                    Errno.ENOENT,
+                    "the store " + known.shown() + " cannot be opened: "
+                            + Reason.of(Objects.requireNonNull(opened.whyMissing(known.id()))),
+                    new Advice("bring it back; if it is gone, use 'scoutfs archive store lose'"));
+        }
+        return store;
+    }
+
+    /** An earlier run has chosen the heir already. */
+    private ArchiveStore heir(VolumeStores stores, StoreSet opened, KnownStore retiring) throws FsException {
+        KnownStore earlier = opened.settings().store(retiring.heir());
+        List<KnownStore> candidates = to != null
+                ? List.of(stores.find(to))
+                : earlier != null && earlier.state() == KnownStore.State.ACTIVE
+                        ? List.of(earlier)
+                        : opened.settings().stores().reversed();
+        for (KnownStore candidate : candidates) {
+            if (candidate.id() != retiring.id()
+                    && candidate.state() == KnownStore.State.ACTIVE
+                    && !TapeStores.is(require(opened, candidate))) {
+                return require(opened, candidate);
+            }
+        }
+        throw new FsException(
+                Errno.EINVAL,
+                (to != null ? "'" + to + "' is not" : "the volume does not have")
+                        + " another active store in a directory or bucket",
+                new Advice("add one with 'scoutfs archive store add'; a tape store cannot take the past of another"
+                        + " store"));
+    }
+}

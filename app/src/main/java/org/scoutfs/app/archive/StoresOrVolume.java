@@ -1,0 +1,142 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The stores of a command that needs no mount: those after {@code --store}, or else those of a mounted volume. */
+public final class StoresOrVolume {
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    private CommandSpec spec;
+
+    @Mixin
+    private StoreOptions stores = new StoreOptions();
+
+    @Option(
+            names = {"-p", "--volume"},
+            paramLabel = "PATH",
+            description = "Use the stores of the volume that is mounted here, instead of naming them.")
+    private @Nullable String volume;
+
+    private String usualVolume = new VolumePath().get();
+
+    /** Whether neither a store nor a volume was named. */
+    public boolean isEmpty() {
+        return stores.isEmpty() && volume == null;
+    }
+
+    StoreOptions named() {
+        return stores;
+    }
+
+    /** Sets the path whose volume counts if the user names nothing. */
+    void assumeVolume(String path) {
+        usualVolume = path;
+    }
+
+    /** Returns {@link ArchiveSettings#NONE} if the named stores say all. */
+    ArchiveSettings settings() throws FsException {
+        if (volume == null && !stores.isEmpty() && !stores.hasNames()) {
+            return ArchiveSettings.NONE;
+        }
+        String path = Objects.requireNonNullElse(volume, usualVolume);
+        ArchiveSettings settings;
+        try (Volume mounted = new MountedVolume(path)) {
+            settings = ArchiveSettings.read(mounted);
+        } catch (FsException e) {
+            if (volume != null) {
+                throw e;
+            }
+            if (stores.isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(), "name a store with --store, or a mounted volume with -p");
+            }
+            return ArchiveSettings.NONE;
+        }
+        stores.forMount(path);
+        if (stores.isEmpty() && settings.ids(KnownStore.State::isUsable).isEmpty()) {
+            throw ArchiveTarget.noStore(path);
+        }
+        return settings;
+    }
+
+    /** Catalogs, with the places that were opened for them. */
+    record OpenCatalogs(Catalogs catalogs, List<ObjectStorage> places) implements AutoCloseable {
+        @Override
+        public void close() {
+            places.forEach(ObjectStorage::close);
+        }
+    }
+
+    /** Opens the catalogs, and nothing else. */
+    OpenCatalogs catalogs(Host host, Consumer<String> remarks) throws FsException {
+        List<ObjectStorage> opened = new ArrayList<>();
+        ArchiveSettings settings = settings();
+        Catalogs catalogs = new Catalogs(host, remarks);
+        List<String> places = stores.isEmpty()
+                ? settings.stores().stream()
+                        .filter(store -> store.state().isUsable())
+                        .map(KnownStore::place)
+                        .toList()
+                : stores.places(settings);
+        for (String place : places) {
+            try {
+                opened.add(stores.storage(place, host));
+                catalogs.add(opened.getLast());
+            } catch (IOException e) {
+                catalogs.addFailed(place, e);
+            }
+        }
+        return new OpenCatalogs(catalogs, opened);
+    }
+
+    /** Opens the named stores, which have to be tape stores, or else the tape stores of the volume. */
+    public List<ArchiveStore> openTapes(Host host) throws FsException, IOException {
+        StoreSet all = stores.open(host, settings(), false);
+        List<ArchiveStore> tapes = all.all().stream().filter(TapeStores::is).toList();
+        if (!stores.isEmpty() || tapes.isEmpty()) {
+            for (ArchiveStore store : all.requireAll().all()) {
+                if (!TapeStores.is(store)) {
+                    all.close();
+                    throw new FsException(
+                            Errno.EINVAL,
+                            store.location() + " is no tape store: 'scoutfs archive store add --tape' makes one");
+                }
+            }
+        }
+        all.all().stream().filter(store -> !tapes.contains(store)).forEach(ArchiveStore::close);
+        return tapes;
+    }
+
+    /** As {@link #openTapes}, for a command that takes one store. */
+    public ArchiveStore openTape(Host host) throws FsException, IOException {
+        List<ArchiveStore> tapes = !stores.isEmpty() && stores.names().size() > 1 ? List.of() : openTapes(host);
+        if (tapes.size() != 1) {
+            tapes.forEach(ArchiveStore::close);
+            throw new ParameterException(spec.commandLine(), "name one store with --store");
+        }
+        return tapes.getFirst();
+    }
+}

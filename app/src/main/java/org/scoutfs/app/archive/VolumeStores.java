@@ -1,0 +1,82 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreOpener;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountCalls;
+import org.scoutfs.host.Host;
+
+/** A mounted volume with what it knows of its archive, for the commands that change that. Only root can open it. */
+final class VolumeStores implements AutoCloseable {
+    /** Once a store is open, a command waits so long for the others. */
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final String path;
+    private final Host host;
+    private final AgentLog log;
+    private final Volume volume;
+
+    VolumeStores(String path, Host host, AgentLog log) throws FsException {
+        if (MountCalls.geteuid() != 0) {
+            throw ArchiveTarget.noStore(path);
+        }
+        this.path = path;
+        this.host = host;
+        this.log = log;
+        this.volume = new MountedVolume(path);
+    }
+
+    Volume volume() {
+        return volume;
+    }
+
+    ArchiveSettings settings() throws FsException {
+        return ArchiveSettings.read(volume);
+    }
+
+    /** Finds a store by its name, its place or its id. */
+    KnownStore find(String text) throws FsException {
+        KnownStore known = settings().called(text);
+        if (known == null) {
+            throw new FsException(
+                    Errno.ENOENT,
+                    "the volume at " + path + " has no store '" + text + "'",
+                    new Advice("'scoutfs archive store list' shows its stores"));
+        }
+        return known;
+    }
+
+    /** Opens the usable stores of some settings. Some or all may be missing. */
+    StoreSet open(ArchiveSettings settings) throws FsException, IOException {
+        StorageOptions options = new S3Options().forMount(ArchiveTarget.mountPoint(path));
+        return new StoreOpener(place -> Storages.openStore(place, options, host), host, OPEN_NANOS)
+                .openKnown(settings)
+                .toSet(settings);
+    }
+
+    /** Changes the settings in the volume, and then their copies in the stores. */
+    ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
+        ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
+        try (StoreSet stores = open(changed)) {
+            stores.publish(volume, changed, log);
+        }
+        return changed;
+    }
+
+    @Override
+    public void close() {
+        volume.close();
+    }
+}

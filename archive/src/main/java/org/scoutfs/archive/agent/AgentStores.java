@@ -1,0 +1,156 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreOpener;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/**
+ * Finds the stores of an agent. The settings of the volume say which they are, and the options of the agent only change
+ * the settings: the volume learns the stores that they name, and leaves out the learned ones that they do not name.
+ */
+public final class AgentStores {
+    /** Once a store is open, the agent waits so long for the others. It goes on polling for those that come later. */
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MISSING_MS = 10_000;
+
+    private final List<String> named;
+    private final StoreOpener.Places places;
+
+    /** Whether the options have had their effect on places and on the stores that they do not name. */
+    private boolean applied;
+
+    /** The ids of the named stores, and the settings that the present session has found in the volume. */
+    private Set<Long> namedIds = Set.of();
+
+    private ArchiveSettings seen = ArchiveSettings.NONE;
+
+    /** @param named the places after {@code --store}, as other hosts can open them; often none */
+    public AgentStores(List<String> named, StoreOpener.Places places) {
+        this.named = List.copyOf(named);
+        this.places = places;
+    }
+
+    /** Opens the stores of a session. Some or all may be missing. */
+    StoreSet open(Volume volume, AgentOptions options, Devices.Factory devices, Host host, AgentLog log)
+            throws FsException, IOException {
+        ArchiveSettings before = ArchiveSettings.read(volume);
+        StoreOpener opener = new StoreOpener(checked(devices), host, OPEN_NANOS).openNamed(named, before);
+        for (ArchiveStore store : opener.opened()) {
+            Ownership.requireReader(volume, options.path(), store);
+        }
+        for (KnownStore ended : opener.dropEnded(before)) {
+            log.info("the store " + ended.shown() + " is " + ended.state().word()
+                    + ", and is not used: remove its --store from the options of this agent");
+        }
+        Map<Long, String> given = opener.places();
+        opener.missing().forEach(store -> given.put(store.id(), store.place()));
+        boolean known = given.remove(0L) == null;
+        boolean omits = !applied && known && !given.isEmpty() && !options.stageOnly();
+        long now = host.clock().wallTime().seconds();
+        ArchiveSettings.Change learn = present -> learn(present, given, omits, now);
+        ArchiveSettings settings;
+        try {
+            settings = options.dryRun() ? learn.apply(before) : ArchiveSettings.change(volume, host.clock(), learn);
+            seen = settings;
+        } catch (FsException e) {
+            if (!volume.isAlive()) {
+                throw e;
+            }
+            log.problem("the volume cannot note its stores, so commands need --store: " + Failures.line(e));
+            settings = learn.apply(before);
+            seen = before;
+        }
+        reportOmitted(before, settings, log);
+        applied |= known;
+        namedIds = Set.copyOf(given.keySet());
+        return opener.openKnown(settings).toSet(settings);
+    }
+
+    private StoreOpener.Places checked(Devices.Factory devices) {
+        return place -> {
+            ArchiveStore store = places.open(place);
+            try {
+                devices.check(store);
+                return store;
+            } catch (IOException e) {
+                store.close();
+                throw e;
+            }
+        };
+    }
+
+    /**
+     * Hosts may name one store by different paths. Only a start changes its place, or agents would take turns at that.
+     */
+    private ArchiveSettings learn(ArchiveSettings present, Map<Long, String> given, boolean omits, long now) {
+        ArchiveSettings next = present;
+        for (Map.Entry<Long, String> store : given.entrySet()) {
+            KnownStore known = present.store(store.getKey());
+            next = next.learn(store.getKey(), applied && known != null ? known.place() : store.getValue(), now);
+        }
+        return omits ? next.omitAllBut(given.keySet(), now) : next;
+    }
+
+    private static void reportOmitted(ArchiveSettings before, ArchiveSettings now, AgentLog log) {
+        for (KnownStore store : now.stores()) {
+            if (store.state() == KnownStore.State.OMITTED && !store.equals(before.store(store.id()))) {
+                log.info("this agent was started without the store " + store.shown() + ", so its copies no longer"
+                        + " count; 'scoutfs status' names the files that only it has");
+            }
+        }
+    }
+
+    /** Whether the volume has other settings than the present session. */
+    boolean haveChanged(Volume volume) throws FsException {
+        return !essence(ArchiveSettings.read(volume)).equals(essence(seen));
+    }
+
+    private ArchiveSettings essence(ArchiveSettings settings) {
+        return new ArchiveSettings(
+                settings.stores().stream()
+                        .map(store -> namedIds.contains(store.id()) ? store.withPlace("") : store)
+                        .toList(),
+                settings.values(),
+                0);
+    }
+
+    /**
+     * Renews the session when a missing store can be opened. Its thread may hang, so the session does not wait for it.
+     */
+    void awaitMissing(StoreSet.Missing store, Devices.Factory devices, Host host, SessionThreads threads) {
+        host.threads().platform("archive-missing", () -> {
+            try {
+                do {
+                    threads.pause(MISSING_MS);
+                } while (!threads.isEnding() && !opens(store, devices));
+                if (!threads.isEnding()) {
+                    threads.renew();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private boolean opens(StoreSet.Missing store, Devices.Factory devices) {
+        try (ArchiveStore _ = store.open(checked(devices))) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

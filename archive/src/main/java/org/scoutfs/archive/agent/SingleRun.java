@@ -1,0 +1,159 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/** {@code run --once}: the work of a session, each kind until there is none left. */
+final class SingleRun {
+    /** All mounts commit every ten seconds. One that has died holds the index up until it is fenced. */
+    private static final long INDEX_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final AgentOptions options;
+    private final SessionThreads threads;
+    private final Devices devices;
+    private final List<StoreTasks> all;
+    private final StoreSteps steps;
+
+    /** The stores that have failed in this run. The others go on. */
+    private final Map<StoreTasks, IOException> down = new LinkedHashMap<>();
+
+    private boolean complete = true;
+
+    SingleRun(
+            ArchiveContext context,
+            AgentOptions options,
+            SessionThreads threads,
+            Devices devices,
+            List<StoreTasks> all) {
+        this.context = context;
+        this.volume = context.volume();
+        this.options = options;
+        this.threads = threads;
+        this.devices = devices;
+        this.all = all;
+        this.steps = new StoreSteps(context.stores(), threads);
+    }
+
+    /**
+     * Archives and releases.
+     *
+     * @return whether all was done
+     * @throws IOException if a store is down, after the others have got their files
+     */
+    boolean archive(ReleaseWork releases) throws FsException, IOException, InterruptedException {
+        // The order matters to stores that share drives.
+        for (StoreTasks store : all) {
+            step(List.of(store), SingleRun::acquireLock);
+        }
+        archiveIntoAll();
+        if (releases.needsReview()) {
+            complete &= awaitIndex(all.getFirst());
+        }
+        if (releases.review()) {
+            // The rules have changed, or files were moved to other rules.
+            archiveIntoAll();
+            complete &= awaitIndex(all.getFirst());
+            releases.review();
+        }
+        releases.release(true);
+        return complete;
+    }
+
+    private void step(List<StoreTasks> some, StoreSteps.Step<StoreTasks> step)
+            throws FsException, InterruptedException {
+        StoreSteps.Outcome<StoreTasks> outcome = steps.run(
+                some.stream().filter(store -> !down.containsKey(store)).toList(),
+                StoreTasks::store,
+                StoreSet.TIMEOUT_NANOS,
+                () -> false,
+                step);
+        outcome.down().forEach((store, why) -> store.work().failed(why));
+        down.putAll(outcome.down());
+        complete &= outcome.incomplete().isEmpty();
+    }
+
+    private static boolean acquireLock(StoreTasks store) throws FsException, IOException {
+        if (!store.work().acquireLock()) {
+            ArchiveStore locked = store.work().lockedStore();
+            String shared = locked.id() == store.store().id()
+                    ? ""
+                    : ", which shares its drives with " + store.store().location();
+            throw new IOException(
+                    "another agent archives into " + locked.location() + shared + "; stop it, or use --stage-only");
+        }
+        return true;
+    }
+
+    /** The catalogs come after the copies into all stores, so that each has the records of all. */
+    private void archiveIntoAll() throws FsException, IOException, InterruptedException {
+        Map<StoreTasks, Long> left = new ConcurrentHashMap<>();
+        step(all, store -> {
+            boolean indexed = awaitIndex(store);
+            if (devices.has(store.store()) && options.catalogMs() > 0) {
+                // There has to be a state for each medium that fills up in this run.
+                store.catalog().turn(() -> {}, threads::isEnding);
+            }
+            left.put(store, store.pass(true));
+            return indexed;
+        });
+        step(all, store -> {
+            boolean current = options.catalogMs() == 0
+                    || store.catalog().turn(() -> left.put(store, store.pass(true)), threads::isEnding);
+            store.catalog().merge();
+            store.work().history().confirmPosition(true);
+            return current && left.getOrDefault(store, 0L) == 0;
+        });
+        List<IOException> failures = List.copyOf(down.values());
+        if (!failures.isEmpty()) {
+            failures.subList(0, failures.size() - 1)
+                    .forEach(why -> context.log().problem(Reason.of(why)));
+            throw failures.getLast();
+        }
+    }
+
+    /**
+     * The index ends before the oldest open transaction of any mount. Beginning the history has opened a transaction of
+     * this mount that is later than all that was committed before; a new token shows its seq.
+     *
+     * @return whether the index now lists all that was committed when the agent began
+     */
+    private boolean awaitIndex(StoreTasks store) throws FsException, IOException, InterruptedException {
+        store.work().history().confirm();
+        long seq = volume.changeSeq(Volume.ROOT);
+        long start = context.clock().nanoTime();
+        while (Long.compareUnsigned(volume.stableSeq(), seq) < 0 && !threads.isEnding()) {
+            if (context.clock().nanoTime() - start >= INDEX_NANOS) {
+                context.log()
+                        .problem("another mount has not committed for two minutes, so later changes cannot be found:"
+                                + " see 'scoutfs status'");
+                return false;
+            }
+            threads.pause(options.pollMs());
+        }
+        return true;
+    }
+
+    /** Writes states with what was released and staged to the media: else the next run would load one for that. */
+    boolean saveStatesOnDevices() throws FsException, InterruptedException {
+        boolean saved = true;
+        for (StoreTasks store : options.catalogMs() > 0 ? all : List.<StoreTasks>of()) {
+            if (devices.has(store.store())) {
+                volume.sync();
+                saved &= store.catalog().turn(() -> {}, threads::isEnding);
+            }
+        }
+        return devices.awaitCatalogs() && saved;
+    }
+}

@@ -1,0 +1,78 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.scoutfs.archive.report.Tasks;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.error.FsException;
+
+/** Runs one step for several stores at the same time, and does not wait for a store that hangs. */
+final class StoreSteps {
+    private static final long POLL_MS = 500;
+
+    private final StoreSet stores;
+    private final SessionThreads threads;
+
+    /** What is done for one store. It returns whether that is complete. */
+    @FunctionalInterface
+    interface Step<T> {
+        boolean run(T store) throws FsException, IOException, InterruptedException;
+    }
+
+    /**
+     * How a step has ended for all stores.
+     *
+     * @param incomplete the stores for which it has returned false
+     * @param down the stores that have failed or hang, and why
+     */
+    record Outcome<T>(Set<T> incomplete, Map<T, IOException> down) {}
+
+    StoreSteps(StoreSet stores, SessionThreads threads) {
+        this.stores = stores;
+        this.threads = threads;
+    }
+
+    /**
+     * @param hangNanos one of several stores is given up when its calls have made no progress for so long
+     * @param late when it is true, all stores are given up
+     * @throws FsException if the volume has failed
+     */
+    <T> Outcome<T> run(
+            List<T> some, Function<T, ArchiveStore> storeOf, long hangNanos, BooleanSupplier late, Step<T> step)
+            throws FsException, InterruptedException {
+        Map<T, FutureTask<Boolean>> running = new LinkedHashMap<>();
+        for (T store : some) {
+            FutureTask<Boolean> task = new FutureTask<>(() -> step.run(store));
+            running.put(store, task);
+            threads.start("archive-step", task::run);
+        }
+        BooleanSupplier over = () -> running.entrySet().stream()
+                .allMatch(task -> task.getValue().isDone()
+                        || stores.all().size() > 1 && stores.stalledNanos(storeOf.apply(task.getKey())) >= hangNanos);
+        while (!over.getAsBoolean() && !late.getAsBoolean()) {
+            threads.await(POLL_MS, over);
+        }
+        Outcome<T> outcome = new Outcome<>(new LinkedHashSet<>(), new LinkedHashMap<>());
+        for (Map.Entry<T, FutureTask<Boolean>> task : running.entrySet()) {
+            try {
+                if (!task.getValue().isDone()) {
+                    throw new IOException(storeOf.apply(task.getKey()).location() + " does not answer");
+                }
+                if (!Tasks.await(task.getValue())) {
+                    outcome.incomplete.add(task.getKey());
+                }
+            } catch (IOException e) {
+                outcome.down.put(task.getKey(), e);
+            }
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,167 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.Result.Outcome;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/** Turns what is wrong with one file into a {@link Result}, and reports it. All threads. */
+public final class FileResults {
+    private final Staging staging;
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final AgentLog log;
+
+    /** The files that this has reported as failed or cold. Those of other stores are not its to withdraw. */
+    private final Set<Long> reported = ConcurrentHashMap.newKeySet();
+
+    FileResults(Staging staging, ArchiveStore store) {
+        this.staging = staging;
+        this.volume = staging.volume();
+        this.store = store;
+        this.log = staging.log();
+    }
+
+    /** What is done with an open file. */
+    @FunctionalInterface
+    public interface Step {
+        Result with(VolumeFile file) throws FsException, IOException;
+    }
+
+    /**
+     * Does something with a file.
+     *
+     * @throws FsException if the volume does not answer any more
+     * @throws IOException if the store does not
+     */
+    public Result withFile(long ino, Volume.Access access, Step step) throws FsException, IOException {
+        try (VolumeFile file = volume.open(ino, access)) {
+            return step.with(file);
+        } catch (FsException e) {
+            if (Volume.isGone(e)) {
+                boolean exists = Arrays.binarySearch(volume.group(ino), ino) >= 0;
+                return Result.of(exists ? Outcome.NAMELESS : Outcome.CURRENT);
+            }
+            if (!volume.isAlive()) {
+                throw e;
+            }
+            return failed(ino, Failures.line(e));
+        } catch (ColdObjectException e) {
+            report(ino);
+            log.troubles().waitsForCold(ino, volume.name(ino));
+            return Result.of(Outcome.COLD);
+        } catch (ObjectException e) {
+            return failed(ino, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void report(long ino) {
+        if (reported.size() < 2 * PendingFiles.MAX_FAILED) {
+            reported.add(ino);
+        }
+    }
+
+    /** Nothing keeps this file from the archive any more. */
+    void over(long ino) {
+        if (reported.remove(ino)) {
+            log.troubles().over(ArchiveTrouble.ARCHIVING, ino);
+            log.troubles().coldIsOver(ino);
+        }
+    }
+
+    /** The file is checked again each minute, since the index of contents does not show a corrected sum. */
+    Result wrongSum(long ino, SumCheck sum, ArchiveRecord copy) throws FsException {
+        sum.mark(volume, copy.sha256());
+        String what = volume.name(ino) + ": " + sum.whyNot(copy);
+        if (!reported.contains(ino) || !sum.isMarked()) {
+            log.count(AgentCount.FILES_NOT_ARCHIVED, 1);
+            log.problem("cannot archive " + what);
+        }
+        report(ino);
+        log.troubles().report(ArchiveTrouble.ARCHIVING, ino, what);
+        return Result.of(Outcome.WRONG_SUM);
+    }
+
+    Result failed(long ino, String why) {
+        String name = volume.name(ino);
+        report(ino);
+        log.count(AgentCount.FILES_NOT_ARCHIVED, 1);
+        log.troubles().report(ArchiveTrouble.ARCHIVING, ino, name + ": " + why);
+        log.problem("cannot archive " + name + ", will try again: " + why);
+        return Result.of(Outcome.FAILED);
+    }
+
+    /** Whether a file has offline contents. Blocks beyond the end, which an interrupted truncate leaves, are none. */
+    public static boolean isOffline(VolumeFile file, VolumeFile.State state) throws FsException {
+        return state.offline() > 0 && !file.offline(0, state.size()).isEmpty();
+    }
+
+    /**
+     * Stages a file that has changed while it was offline: no store has its present contents.
+     *
+     * @return null if it is online now
+     */
+    public @Nullable Result stageFirst(long ino, VolumeFile file) throws FsException, IOException {
+        try {
+            staging.stageInBackground(ino);
+        } catch (IOException e) {
+            return unavailable(ino, e);
+        }
+        return isOffline(file, file.state()) ? interrupted() : null;
+    }
+
+    /** Opens the present contents of a released file in another store. */
+    public CopyReader openElsewhere(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
+        OfflineContents contents = new OfflineContents(state.version(), state.size(), state.mtime());
+        CopyReader source = staging.sources().openElsewhere(ino, file, contents, store);
+        if (source.version() != state.version() || source.size() != state.size()) {
+            source.close();
+            throw new IOException("no store that answers has its present version");
+        }
+        return source;
+    }
+
+    /** The store that offline contents have to come from is another one, so this one goes on. */
+    public Result unavailable(long ino, IOException why) throws FsException, IOException {
+        if (why instanceof UnloadedException) {
+            // Media are read only in the order of the requests. The file is copied when it is online.
+            try {
+                staging.requestLoadDaily(ino);
+            } catch (DamagedObjectException e) {
+                return failed(ino, "it is offline, and " + Reason.of(e));
+            }
+        }
+        if (why instanceof ColdObjectException cold) {
+            throw cold;
+        }
+        return failed(ino, "it is offline, and " + Reason.of(why));
+    }
+
+    /** Returns the result of a copy that has ended early. */
+    public Result interrupted() {
+        if (staging.context().isStopped()) {
+            return Result.of(Outcome.STOPPED);
+        }
+        log.count(AgentCount.FILES_CHANGED_WHILE_COPIED, 1);
+        return Result.of(Outcome.CHANGED);
+    }
+}

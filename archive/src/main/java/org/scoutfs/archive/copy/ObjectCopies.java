@@ -1,0 +1,128 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.Result.Outcome;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/** Copies one file into an object of its own, or reads it for a pack. All threads. */
+final class ObjectCopies {
+    private final ArchiveStore store;
+    private final Copier copier;
+    private final FileResults files;
+    private final BooleanSupplier stop;
+
+    /**
+     * What one copy has given.
+     *
+     * @param small the file as it was read for a pack; then there is no result yet
+     */
+    record Step(@Nullable Result result, Packer.@Nullable Small small) {}
+
+    ObjectCopies(ArchiveContext context, ArchiveStore store, FileResults files) {
+        this.store = store;
+        this.copier = new Copier(store, context.stop());
+        this.files = files;
+        this.stop = context.stop();
+    }
+
+    boolean isPacked(VolumeFile.State state) {
+        return copier.isPacked(state);
+    }
+
+    Step copy(StoreWriter.Item item) throws FsException, IOException {
+        if (stop.getAsBoolean()) {
+            return new Step(Result.of(Outcome.STOPPED), null);
+        }
+        List<Packer.Small> read = new ArrayList<>();
+        // The cache has the bytes of a write before the volume has them and their version, so the device is read.
+        Result result = files.withFile(item.ino(), Volume.Access.READ_DEVICE, file -> copy(item, file, read::add));
+        return result.outcome() == Outcome.IN_FLIGHT ? new Step(null, read.getFirst()) : new Step(result, null);
+    }
+
+    private Result copy(StoreWriter.Item item, VolumeFile file, Consumer<Packer.Small> pack)
+            throws FsException, IOException {
+        long ino = item.ino();
+        VolumeFile.State state = file.state();
+        boolean changed = state.version() != item.state().version();
+        boolean offline = FileResults.isOffline(file, state);
+        if (state.size() == 0 || changed && (item.unchanged() || offline)) {
+            return files.interrupted();
+        }
+        if (offline && item.elsewhere()) {
+            return fromOtherStore(ino, file, state, pack);
+        }
+        if (offline) {
+            Result unstaged = files.stageFirst(ino, file);
+            if (unstaged != null) {
+                return unstaged;
+            }
+            state = file.state();
+        }
+        if (copier.isPacked(state)) {
+            PackWriter.Encoded object = copier.encode(ino, file, state, item.unchanged());
+            return object == null ? files.interrupted() : packed(new Packer.Small(ino, state, object), pack);
+        }
+        try {
+            return written(ino, state, copier.copy(Copier.version(ino, state), file, item.unchanged(), item.given()));
+        } catch (IOException e) {
+            return refused(ino, state, e);
+        }
+    }
+
+    private static Result packed(Packer.Small file, Consumer<Packer.Small> pack) {
+        pack.accept(file);
+        return Result.of(Outcome.IN_FLIGHT);
+    }
+
+    private Result written(long ino, VolumeFile.State state, Copier.@Nullable Copied copy) {
+        return copy == null ? files.interrupted() : Result.written(ino, state, copy);
+    }
+
+    /** Released contents go from store to store: through the volume they would fill its data device. */
+    private Result fromOtherStore(long ino, VolumeFile file, VolumeFile.State state, Consumer<Packer.Small> pack)
+            throws FsException, IOException {
+        CopyReader source;
+        try {
+            source = files.openElsewhere(ino, file, state);
+            if (copier.isPacked(state)) {
+                try (CopyReader small = source) {
+                    MemorySegment contents = small.readPart(0, MemorySegment.ofArray(new byte[(int) state.size()]));
+                    return packed(
+                            new Packer.Small(ino, state, PackWriter.encode(Copier.version(ino, state), contents)),
+                            pack);
+                }
+            }
+        } catch (IOException e) {
+            return files.unavailable(ino, e);
+        }
+        try (CopyReader large = source) {
+            return written(ino, state, copier.copy(ino, large, state.mtime(), state));
+        } catch (Copier.SourceException e) {
+            return files.unavailable(ino, e.why());
+        } catch (IOException e) {
+            return refused(ino, state, e);
+        }
+    }
+
+    /** A store that has no room for one large file, or fails at it, may still take the others. */
+    private Result refused(long ino, VolumeFile.State state, IOException why) throws IOException {
+        if (why instanceof ObjectException || Copier.isSmall(state) || !store.takesObjects()) {
+            throw why;
+        }
+        return files.failed(ino, "the store " + store.location() + " does not take it: " + Reason.of(why));
+    }
+}

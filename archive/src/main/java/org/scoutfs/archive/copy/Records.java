@@ -1,0 +1,132 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.scoutfs.archive.copy.Result.Written;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.Tasks;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
+
+/** Gives files the records of their new copies in one store, many with one call where the mount can do that. */
+final class Records {
+    private static final int TOGETHER = 1024;
+
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final FileResults files;
+    private final ExecutorService threads;
+    private final HostClock clock;
+    private final AgentLog log;
+
+    Records(ArchiveContext context, ArchiveStore store, FileResults files, ExecutorService threads) {
+        this.volume = context.volume();
+        this.store = store;
+        this.files = files;
+        this.threads = threads;
+        this.clock = context.clock();
+        this.log = context.log();
+    }
+
+    /** A change right after this makes the record one of an old version, with which nothing can be released. */
+    List<StoreWriter.Done> set(List<Written> copies) throws FsException, IOException, InterruptedException {
+        List<Future<Set<Long>>> batches = new ArrayList<>();
+        for (int from = 0; from < copies.size(); from += TOGETHER) {
+            List<Written> some = copies.subList(from, Math.min(copies.size(), from + TOGETHER));
+            batches.add(run(copies.size() > TOGETHER, () -> setTogether(some)));
+        }
+        Set<Long> recorded = new HashSet<>();
+        for (Future<Set<Long>> batch : batches) {
+            recorded.addAll(Tasks.await(batch));
+        }
+        List<Future<Result>> results = new ArrayList<>();
+        for (Written copy : copies) {
+            results.add(
+                    recorded.contains(copy.ino())
+                            ? CompletableFuture.completedFuture(counted(copy))
+                            : run(
+                                    copies.size() > TOGETHER,
+                                    () -> files.withFile(
+                                            copy.ino(), Volume.Access.READ, file -> setAlone(file, copy))));
+        }
+        List<StoreWriter.Done> done = new ArrayList<>();
+        for (int i = 0; i < copies.size(); i++) {
+            done.add(new StoreWriter.Done(copies.get(i).ino(), Tasks.await(results.get(i))));
+        }
+        return done;
+    }
+
+    /** A few records do not wait behind the copies that occupy the threads. */
+    private <T> Future<T> run(boolean inParallel, Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        if (inParallel) {
+            threads.execute(task);
+        } else {
+            task.run();
+        }
+        return task;
+    }
+
+    /** The given sums are read again: a sum is often given just after the contents. */
+    private Set<Long> setTogether(List<Written> copies) throws FsException {
+        Map<Long, SumCheck> sums =
+                SumCheck.of(volume, copies.stream().map(Written::ino).toList());
+        List<FileRequest.Item> records = new ArrayList<>();
+        for (Written copy : copies) {
+            SumCheck sum = sums.get(copy.ino());
+            if (sum != null && sum.accepts(record(copy, sum))) {
+                records.add(new FileRequest.Item(
+                        copy.ino(),
+                        copy.state().version(),
+                        NameText.encode(record(copy, sum).text())));
+            }
+        }
+        return records.isEmpty() ? Set.of() : volume.setRecords(store.recordName(), records);
+    }
+
+    private ArchiveRecord record(Written copy, SumCheck sum) {
+        return sum.complete(
+                new ArchiveRecord(store, copy.copy().place(), copy.state(), clock),
+                copy.copy().sha256());
+    }
+
+    /** Handles what the batch has left out: the file has changed, has a wrong sum, or the mount takes no batches. */
+    private Result setAlone(VolumeFile file, Written copy) throws FsException {
+        VolumeFile.State state = copy.state();
+        SumCheck sum = SumCheck.of(volume, copy.ino());
+        ArchiveRecord record = record(copy, sum);
+        boolean accepted = sum.accepts(record);
+        if (accepted && record.setIn(volume, file, store, state.version())) {
+            return counted(copy);
+        }
+        file.setRecord(ArchiveRecord.interimName(store), record.text());
+        if (!accepted && !sum.lacksSum(record, state) && file.state().version() == state.version()) {
+            return files.wrongSum(copy.ino(), sum, record);
+        }
+        log.count(AgentCount.FILES_CHANGED_WHILE_COPIED, 1);
+        return Result.of(Result.Outcome.INTERIM);
+    }
+
+    private Result counted(Written copy) {
+        log.count(AgentCount.FILES_ARCHIVED, 1);
+        log.count(AgentCount.BYTES_ARCHIVED, copy.state().size());
+        return Result.of(Result.Outcome.ARCHIVED);
+    }
+}

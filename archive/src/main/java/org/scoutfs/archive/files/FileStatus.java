@@ -1,0 +1,138 @@
+package org.scoutfs.archive.files;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.record.GivenSum;
+import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.rules.RuledFile;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.format.OfflineVersion;
+
+/**
+ * Which copies a file has, and which it needs. It is computed from the facts of the file alone, and asks no store.
+ *
+ * <p>A copy counts only if it is of the present contents, its store is not lost, retired or left out, and it is not
+ * known to be damaged.
+ *
+ * @param wanted the ids of the stores that the rule of the file asks for a copy in
+ * @param unusable the ids of the stores whose copies do not count
+ */
+public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long> unusable) {
+    /** @param all the stores that get a copy unless the rule names some */
+    public static FileStatus of(RuledFile file, Set<Long> all, Set<Long> unusable) {
+        return new FileStatus(
+                file.facts(),
+                file.rule(),
+                Objects.requireNonNullElse(file.rule().stores(), all),
+                unusable);
+    }
+
+    /** Returns the status as far as a user can know it: that is without the rule and the stores that it asks for. */
+    public static FileStatus seenByUser(FileFacts facts) {
+        return new FileStatus(facts, Rule.UNKNOWN, Set.of(), ArchiveSettings.unusable(facts));
+    }
+
+    public long ino() {
+        return facts.ino();
+    }
+
+    public VolumeFile.State state() {
+        return VolumeFile.State.of(facts);
+    }
+
+    /** Whether there is anything to copy: the catalog alone keeps empty files and all that is no regular file. */
+    public boolean hasContents() {
+        return facts.stat().isRegular() && facts.stat().size() > 0;
+    }
+
+    /** Returns the record of one store if it is of the present contents, whether or not that copy counts. */
+    public @Nullable ArchiveRecord current(ArchiveStore store) {
+        ArchiveRecord record = ArchiveRecord.of(facts, store);
+        return record != null && record.covers(state()) ? record : null;
+    }
+
+    /** Whether the archiver of a store has to copy the file. A damaged copy is replaced only by a repair. */
+    public boolean needsCopyIn(ArchiveStore store) {
+        return hasContents() && rule.includes(store.id()) && current(store) == null;
+    }
+
+    /** Returns the copies of the present contents that count. */
+    public List<ArchiveRecord> copies() {
+        return ArchiveRecord.copies(facts).stream().filter(this::counts).toList();
+    }
+
+    private boolean counts(ArchiveRecord record) {
+        // A released file is only in its copies, so they count even without the given sum.
+        return !unusable.contains(record.store())
+                && !isDamaged(record)
+                && (facts.stat().offlineBlocks() > 0 || !hasOtherSum(record));
+    }
+
+    public boolean isDamaged(ArchiveRecord record) {
+        return DamagedCopies.isMarked(facts, record);
+    }
+
+    /** Whether a copy of the present contents in a usable store is known to be damaged. */
+    public boolean hasDamagedCopy() {
+        return ArchiveRecord.copies(facts).stream()
+                .anyMatch(record -> !unusable.contains(record.store()) && isDamaged(record));
+    }
+
+    /** Returns the wanted stores that have no record of the present contents, or are not usable. */
+    public Set<Long> lacking() {
+        Set<Long> lacking = new TreeSet<>(wanted);
+        ArchiveRecord.copies(facts).stream()
+                .filter(record -> !unusable.contains(record.store()))
+                .forEach(record -> lacking.remove(record.store()));
+        return lacking;
+    }
+
+    /** Whether the rule asks for copies, and each of its stores has a record of the present contents. */
+    public boolean isInAllStores() {
+        return !wanted.isEmpty() && lacking().isEmpty();
+    }
+
+    /** Whether the contents do not have the SHA-256 that a user has given. */
+    public boolean hasWrongSum() {
+        List<ArchiveRecord> records = ArchiveRecord.copies(facts);
+        return records.stream().anyMatch(this::hasOtherSum)
+                || records.isEmpty()
+                        && facts.attribute(FileFacts.GIVEN_SUM) != null
+                        && facts.attribute(GivenSum.WRONG_MARK) != null;
+    }
+
+    private boolean hasOtherSum(ArchiveRecord record) {
+        return GivenSum.differs(facts.attribute(FileFacts.GIVEN_SUM), record);
+    }
+
+    /** Returns the records, in any store, that have the contents of the offline blocks; none if the file is online. */
+    public List<ArchiveRecord> offlineCopies() {
+        if (!hasContents() || facts.stat().offlineBlocks() == 0) {
+            return List.of();
+        }
+        List<ArchiveRecord> records = ArchiveRecord.all(facts);
+        OfflineContents contents = OfflineContents.of(ino(), facts.attribute(OfflineVersion.NAME), state(), records);
+        return records.stream()
+                .filter(record -> record.version() == contents.version() || contents.grewSince(record))
+                .toList();
+    }
+
+    /** Whether the file is offline, and its contents are only in stores that are not usable. */
+    public boolean isStranded() {
+        List<ArchiveRecord> records = offlineCopies();
+        return !records.isEmpty() && records.stream().allMatch(record -> unusable.contains(record.store()));
+    }
+
+    public RuledFile ruled() {
+        return new RuledFile(facts, rule);
+    }
+}

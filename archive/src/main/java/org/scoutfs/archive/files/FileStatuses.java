@@ -1,0 +1,132 @@
+package org.scoutfs.archive.files;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.rules.RuledFile;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileStat;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.OfflineVersion;
+import org.scoutfs.format.Timespec;
+import org.scoutfs.fs.Modes;
+
+/** Reads the status of many files at once, on a volume of any format. All threads. */
+public final class FileStatuses {
+    private final Volume volume;
+    private final StoreSet stores;
+    private final AgentLog log;
+    private final Set<Long> wanted;
+    private final Set<Long> unusable;
+
+    private volatile @Nullable RuleBook book;
+    private volatile boolean bookKnown;
+
+    public FileStatuses(ArchiveContext context) {
+        this.volume = context.volume();
+        this.stores = context.stores();
+        this.log = context.log();
+        this.wanted = stores.wanted(volume);
+        this.unusable = stores.unusable();
+    }
+
+    /** Returns null on a volume of format version 1, which has neither rules nor indexes of marks. */
+    public @Nullable RuleBook book() throws FsException {
+        if (!bookKnown) {
+            book = RuleBook.of(volume, stores.settings().ids(KnownStore.State::isEnded), log);
+            bookKnown = true;
+        }
+        return book;
+    }
+
+    /** As {@link Volume#indexes}, which does not change while the volume is mounted. */
+    public @Nullable VolumeIndexes indexes() throws FsException {
+        RuleBook rules = book();
+        return rules == null ? null : rules.indexes();
+    }
+
+    /** Returns them in the order of the list. Inodes that have no name or cannot be read are left out. */
+    public List<FileStatus> read(List<Long> inos) throws FsException {
+        RuleBook rules = book();
+        List<RuledFile> files = inos.isEmpty()
+                ? List.of()
+                : rules != null
+                        ? rules.find(inos).inodes()
+                        : facts(inos, (_, _) -> {}).stream()
+                                .map(facts -> new RuledFile(facts, Rule.DEFAULT))
+                                .toList();
+        return files.stream().map(file -> FileStatus.of(file, wanted, unusable)).toList();
+    }
+
+    /** Returns null if the inode has no name or cannot be read. */
+    public @Nullable FileStatus read(long ino) throws FsException {
+        List<FileStatus> found = read(List.of(ino));
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /** Reads facts without rules and names. Inodes without a name are left out. */
+    public List<FileFacts> facts(List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
+        VolumeIndexes indexes = indexes();
+        if (indexes != null) {
+            return indexes.facts(inos, false, failed);
+        }
+        List<FileFacts> all = new ArrayList<>();
+        for (long ino : inos) {
+            try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+                all.add(facts(ino, file));
+            } catch (FsException e) {
+                if (!volume.isAlive()) {
+                    throw e;
+                }
+                if (!Volume.isGone(e)) {
+                    failed.at(ino, e);
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Gathers with a call for each attribute what a volume of format version 2 gives with one. */
+    private FileFacts facts(long ino, VolumeFile file) throws FsException {
+        VolumeFile.State state = file.state();
+        Set<String> names = new TreeSet<>(Set.of(ArchiveStore.RECORD, FileFacts.GIVEN_SUM, OfflineVersion.NAME));
+        stores.all().forEach(store -> names.add(store.recordName()));
+        stores.settings().stores().forEach(store -> names.add(ArchiveRecord.name(store.id())));
+        Map<String, String> attributes = new HashMap<>();
+        for (String name : state.regular() ? names : Set.<String>of()) {
+            String value = file.record(name);
+            if (value != null) {
+                attributes.put(name, value);
+            }
+        }
+        FileStat stat = new FileStat(
+                state.regular() ? Modes.S_IFREG : 0,
+                0,
+                0,
+                0,
+                Timespec.ZERO,
+                state.mtime(),
+                1,
+                state.size(),
+                ino,
+                state.online(),
+                state.offline(),
+                0);
+        return new FileFacts(stat, state.version(), 0, state.ctime(), attributes, List.of());
+    }
+}

@@ -1,0 +1,66 @@
+package org.scoutfs.archive.prune;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.host.HostClock;
+
+/**
+ * What a store keeps for retired stores. All of it stays until the last inherited state is too old. After that only the
+ * copies stay that the store's own states know by a record of the retired store. One thread.
+ */
+final class InheritedNeeds {
+    private final ArchiveStore store;
+    private final StateNeeds needs;
+    private final List<Inheritance> expired = new ArrayList<>();
+    private final Set<Long> named = new HashSet<>();
+
+    /** @param oldestSeconds the time from which states are kept */
+    InheritedNeeds(ArchiveStore store, HostClock clock, long oldestSeconds, StateNeeds needs) throws IOException {
+        this.store = store;
+        this.needs = needs;
+        for (Inheritance inherited : Inheritance.in(store)) {
+            CatalogState latest = new Catalog(inherited.storage(), clock).latest();
+            if (latest != null && latest.unixSeconds() > oldestSeconds) {
+                inherited.forEach(needs::add);
+            } else {
+                expired.add(inherited);
+            }
+        }
+    }
+
+    /** Takes an inode of a state of the store itself. */
+    void add(long ino, CatalogInode inode) throws IOException {
+        for (Inheritance inherited : expired) {
+            ArchiveRecord own = ArchiveRecord.of(ino, inode, store);
+            for (ArchiveRecord record : inherited.recordsIn(ino, inode).keySet()) {
+                ArchiveRecord found = own != null && Long.compareUnsigned(own.version(), record.version()) >= 0
+                        ? null
+                        : inherited.find(record);
+                if (found != null) {
+                    needs.add(found);
+                    named.add(inherited.retired());
+                }
+            }
+        }
+    }
+
+    /** Is called after the last {@link #add}, and before contents are removed. */
+    void removeExpired() throws IOException {
+        for (Inheritance inherited : expired) {
+            if (named.contains(inherited.retired())) {
+                inherited.removeCatalog();
+            } else {
+                inherited.remove();
+            }
+        }
+    }
+}

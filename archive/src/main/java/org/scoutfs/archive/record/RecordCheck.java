@@ -1,0 +1,116 @@
+package org.scoutfs.archive.record;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.FsException;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * Checks that the objects which records name are there. They may be gone because prune has removed them since a
+ * snapshot of the volume was taken, or because the store went back in time. A file that is online loses such a record,
+ * and so is archived again. For a released one the copy is noted as damaged. It reads no contents. One thread.
+ */
+public final class RecordCheck {
+    /** No release of this program takes this text for a record. */
+    private static final String NONE = "v=0";
+
+    private static final int BATCH = 1024;
+
+    private final Volume volume;
+    private final ArchiveStore store;
+
+    public RecordCheck(Volume volume, ArchiveStore store) {
+        this.volume = volume;
+        this.store = store;
+    }
+
+    /**
+     * Checks the records that were set after some moment.
+     *
+     * @param seq of the volume at that moment
+     * @param seconds a Unix time before that moment
+     * @param pending the files that were being archived then
+     * @return the files that have lost their records
+     */
+    Set<Long> checkSince(long seq, long seconds, Set<Long> pending) throws FsException, IOException {
+        VolumeIndexes indexes = volume.indexes();
+        Set<Long> dropped = check(List.copyOf(pending));
+        for (SeqEntry next = new SeqEntry(seq, 0); ; ) {
+            List<SeqEntry> batch = indexes == null ? volume.changed(next, BATCH) : indexes.changedInodes(next, BATCH);
+            if (batch.isEmpty()) {
+                return dropped;
+            }
+            List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
+            dropped.addAll(check(
+                    indexes == null
+                            ? inos
+                            : indexes.facts(inos, false, (_, _) -> {}).stream()
+                                    .filter(file -> isRecent(file, seconds))
+                                    .map(FileFacts::ino)
+                                    .toList()));
+            next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
+        }
+    }
+
+    private boolean isRecent(FileFacts file, long seconds) {
+        ArchiveRecord record = ArchiveRecord.of(file, store);
+        return file.stat().isRegular()
+                && (record == null
+                        ? NONE.equals(file.attribute(store.recordName()))
+                        : record.archivedSeconds() >= seconds);
+    }
+
+    /** Returns the files that have lost their records, now or in a check that was interrupted. */
+    public Set<Long> check(List<Long> inos) throws FsException, IOException {
+        Set<String> presentPacks = new HashSet<>();
+        Set<Long> dropped = new TreeSet<>();
+        for (long ino : inos) {
+            try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+                String text = file.record(store.recordName());
+                ArchiveRecord record = ArchiveRecord.own(text, ino, store);
+                if (record == null
+                        ? NONE.equals(text)
+                        : !presentPacks.contains(record.place().object()) && drops(file, record, presentPacks)) {
+                    dropped.add(ino);
+                }
+            } catch (FsException e) {
+                // The archiver comes next, and reports what is wrong with this file.
+                if (!volume.isAlive()) {
+                    throw e;
+                }
+            }
+        }
+        return dropped;
+    }
+
+    private boolean drops(VolumeFile file, ArchiveRecord record, Set<String> presentPacks)
+            throws FsException, IOException {
+        try {
+            String object = store.inspect(record.place()).name();
+            if (object.startsWith(PackWriter.PREFIX)) {
+                presentPacks.add(object);
+            }
+        } catch (DamagedObjectException e) {
+            if (file.state().offline() == 0) {
+                file.setRecord(store.recordName(), NONE);
+                return true;
+            }
+            DamagedCopies.note(volume, store, record, e);
+        } catch (ObjectException e) {
+            // It may be sound, and is read back before a release.
+        }
+        return false;
+    }
+}

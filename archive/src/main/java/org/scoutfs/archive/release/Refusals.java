@@ -1,0 +1,118 @@
+package org.scoutfs.archive.release;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+
+/** Reports the files that are not released, and remembers them, so that a bad copy is not read again and again. */
+final class Refusals {
+    /** A file that was refused is not read back again for so long, unless it gets other records. */
+    private static final long REFUSED_NANOS = TimeUnit.HOURS.toNanos(6);
+
+    private static final int MAX_REFUSED = 10_000;
+
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final AgentLog log;
+    private final Map<Long, Refusal> refused = new HashMap<>();
+
+    /** @param untrusted a copy whose medium is suspect; the refusal ends with that, although no record changes */
+    private record Refusal(
+            List<ArchiveRecord> records,
+            long nanos,
+            @Nullable Copy untrusted) {}
+
+    Refusals(ArchiveContext context) {
+        this.context = context;
+        this.volume = context.volume();
+        this.log = context.log();
+    }
+
+    /** Whether a file was refused lately, and nothing has changed since. */
+    boolean holdsFor(FileStatus file) {
+        Refusal before = refused.get(file.ino());
+        if (before != null
+                && before.records.equals(ArchiveRecord.copies(file.facts()))
+                && context.clock().nanoTime() - before.nanos < REFUSED_NANOS
+                && !isLifted(before)) {
+            return true;
+        }
+        refused.remove(file.ino());
+        return false;
+    }
+
+    /** @param bad the copy that has failed its check; null if the file differs from its copies */
+    void remember(FileStatus file, @Nullable Copy bad) {
+        if (refused.size() < MAX_REFUSED) {
+            refused.put(
+                    file.ino(),
+                    new Refusal(
+                            ArchiveRecord.copies(file.facts()),
+                            context.clock().nanoTime(),
+                            bad == null || !(failureOfTrust(bad) instanceof RejectedObjectException) ? null : bad));
+        }
+    }
+
+    private boolean isLifted(Refusal refusal) {
+        return refusal.untrusted != null && failureOfTrust(refusal.untrusted) == null;
+    }
+
+    private @Nullable IOException failureOfTrust(Copy copy) {
+        try {
+            context.stores().callBriefly(copy.store(), () -> {
+                copy.store().requireTrusted(copy.place());
+                return true;
+            });
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /** @param report false if the store has a note of it */
+    Releaser.Result refuse(long ino, String why, boolean report) {
+        String name = volume.name(ino);
+        log.count(AgentCount.RELEASES_REFUSED, 1);
+        log.problem(name + " is not released: " + why);
+        if (report) {
+            log.troubles().report(ArchiveTrouble.RELEASING, ino, name + ": " + why);
+        }
+        return Releaser.Result.of(Releaser.Outcome.REFUSED);
+    }
+
+    /** Withdraws the reports of files that were refused and are gone, changed or released. */
+    void removeObsolete() {
+        for (long ino : log.troubles().of(ArchiveTrouble.RELEASING)) {
+            if (ino != RuleBook.TROUBLE && isObsolete(ino)) {
+                refused.remove(ino);
+                log.troubles().over(ArchiveTrouble.RELEASING, ino);
+            }
+        }
+    }
+
+    private boolean isObsolete(long ino) {
+        try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+            Refusal refusal = refused.get(ino);
+            VolumeFile.State state = file.state();
+            return state.online() == 0
+                    || refusal != null && (!refusal.records.getFirst().covers(state) || isLifted(refusal));
+        } catch (FsException e) {
+            return Volume.isGone(e);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package org.scoutfs.archive.report;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/** Times as users read them on this host. */
+public final class LocalTimes {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+
+    private LocalTimes() {}
+
+    public static String text(long unixSeconds) {
+        return TIME.format(Instant.ofEpochSecond(unixSeconds).atZone(ZoneId.systemDefault()));
+    }
+}

@@ -1,0 +1,82 @@
+package org.scoutfs.archive.retire;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+
+/** Copies the catalog and the history of a store. */
+final class PastCopy {
+    private static final int BUFFER_BYTES = 4 << 20;
+
+    private PastCopy() {}
+
+    /** Returns how many states the destination has afterwards. A state is written after its segments. */
+    static int copy(ObjectStorage from, ObjectStorage to, HostClock clock, AgentLog log) throws IOException {
+        Catalog source = new Catalog(from, clock);
+        Set<CatalogState> done = new HashSet<>(new Catalog(to, clock).states());
+        Set<String> segments = new HashSet<>();
+        Set<CatalogState> damaged = new HashSet<>();
+        // A merge may replace a state meanwhile, so the list is read until none has gone.
+        for (boolean replaced = true; replaced; ) {
+            replaced = false;
+            List<CatalogState> states = source.states();
+            for (CatalogState state : states.reversed()) {
+                log.progress("copied " + done.size() + " of " + Counted.of(states.size(), "state"));
+                try {
+                    if (!done.contains(state) && !damaged.contains(state)) {
+                        copy(StateObjects.read(from, state), from, to, segments);
+                        done.add(state);
+                    }
+                } catch (DamagedObjectException | NoSuchFileException | EOFException e) {
+                    if (source.has(state)) {
+                        damaged.add(state);
+                        log.problem("the state of " + LocalTimes.text(state.unixSeconds()) + " in " + from.location()
+                                + " cannot be restored, and is left out: " + Reason.of(e));
+                    } else {
+                        replaced = true;
+                    }
+                }
+            }
+        }
+        StoreHistory history = StoreHistory.read(from);
+        if (history != null && !history.equals(StoreHistory.DAMAGED)) {
+            history.write(to);
+        }
+        return done.size();
+    }
+
+    private static void copy(StateObjects state, ObjectStorage from, ObjectStorage to, Set<String> done)
+            throws IOException {
+        for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
+            String name = segment.getKey();
+            if (!done.contains(name) && to.info(name) == null) {
+                try (ObjectStorage.Upload upload = to.create(name, segment.getValue())) {
+                    for (long at = 0; at < segment.getValue(); at += BUFFER_BYTES) {
+                        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, segment.getValue() - at));
+                        from.read(name, at, bytes);
+                        upload.write(bytes.flip());
+                    }
+                    upload.finish();
+                }
+            }
+            done.add(name);
+        }
+        state.write(to);
+    }
+}

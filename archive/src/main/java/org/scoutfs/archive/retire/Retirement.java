@@ -1,0 +1,197 @@
+package org.scoutfs.archive.retire;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.prune.PruneLock;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+
+/** One run of {@code scoutfs archive store retire}. It goes on where an earlier one has ended. One thread. */
+public final class Retirement {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** An agent confirms within seconds. Its position stands still for so long only during a very large copy. */
+    private static final long AGENT_NANOS = TimeUnit.SECONDS.toNanos(90);
+
+    private static final long FIRST_COLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_COLD_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final HostClock clock;
+    private final AgentLog log;
+    private final ArchiveStore store;
+    private final ArchiveStore heir;
+    private final Inheritance inheritance;
+
+    /**
+     * What a run has done.
+     *
+     * @param failed the copies and states that could not be read; the store is retired only if there are none
+     */
+    public record Result(long copies, long bytes, int states, long failed) {}
+
+    /** @param context has both stores open */
+    public Retirement(ArchiveContext context, ArchiveStore store, ArchiveStore heir) {
+        this.context = context;
+        this.volume = context.volume();
+        this.clock = context.clock();
+        this.log = context.log();
+        this.store = store;
+        this.heir = heir;
+        this.inheritance = new Inheritance(heir, store.id());
+    }
+
+    /** @throws FsException EBUSY if prune or an agent is in the way */
+    public Result run() throws FsException, IOException, InterruptedException {
+        Ownership.requireOwner(volume, List.of(store, heir));
+        try (ObjectStorage.Held own = lock(store);
+                ObjectStorage.Held heirs = lock(heir)) {
+            change(KnownStore.State.RETIRING);
+            awaitConfirmation();
+            awaitHeirsAgent();
+            List<Inheritance> earlier = Inheritance.in(store);
+            int states = PastCopy.copy(store.storage(), inheritance.storage(), clock, log);
+            InheritedCopies copies =
+                    new InheritedCopies(context, store, inheritance, () -> own.isHeld() && heirs.isHeld());
+            long damagedStates = new Catalog(inheritance.storage(), clock)
+                    .verify(problem -> log.problem("a state of " + store.location() + " is damaged: " + problem))
+                    .size();
+            copyContents(earlier, copies);
+            for (Inheritance one : earlier) {
+                states += passOn(one);
+            }
+            volume.sync();
+            Result result = new Result(copies.copied(), copies.bytes(), states, copies.failed() + damagedStates);
+            change(result.failed == 0 ? KnownStore.State.RETIRED : KnownStore.State.RETIRING);
+            return result;
+        }
+    }
+
+    private static ObjectStorage.Held lock(ArchiveStore of) throws FsException, IOException {
+        ObjectStorage.Held held = of.storage().tryLock(PruneLock.NAME);
+        if (held == null) {
+            throw new FsException(
+                    Errno.EBUSY,
+                    "a prune or another retire works on " + of.location(),
+                    new Advice("wait until it has ended"));
+        }
+        return held;
+    }
+
+    private void change(KnownStore.State state) throws FsException {
+        long now = context.nowSeconds();
+        ArchiveSettings settings = ArchiveSettings.change(volume, clock, present -> {
+            ArchiveSettings next = present;
+            for (KnownStore known : present.stores()) {
+                if (known.id() == store.id()) {
+                    if (state == KnownStore.State.RETIRED && known.state() == KnownStore.State.ACTIVE) {
+                        throw new FsException(
+                                Errno.ECANCELED, "the store " + known.shown() + " was taken back meanwhile");
+                    }
+                    next = next.with(known.withState(state, now).withHeir(heir.id()));
+                } else if (known.heir() == store.id() && state == KnownStore.State.RETIRED) {
+                    next = next.with(known.withHeir(heir.id()));
+                }
+            }
+            return next;
+        });
+        context.stores().publish(volume, settings, log);
+    }
+
+    /** Until then a file may still get its only copy in this store. */
+    private void awaitConfirmation() throws FsException, IOException, InterruptedException {
+        long start = clock.nanoTime();
+        while (store.isLocked()
+                && !ArchiveProgress.reportOfArchiver(store, context.nowSeconds())
+                        .containsKey(AgentStatuses.RETIRING)) {
+            if (clock.nanoTime() - start >= AGENT_NANOS) {
+                throw new FsException(
+                        Errno.EBUSY,
+                        "an agent still archives into " + store.location(),
+                        new Advice(
+                                "it is of an earlier release, or runs with --once: stop it, and repeat this command"));
+            }
+            log.progress("waiting for the agent to stop archiving into " + store.location());
+            clock.sleep(POLL_NANOS);
+        }
+    }
+
+    /** The agent of a new store copies the present files itself. This only keeps both from doing that. */
+    private void awaitHeirsAgent() throws FsException, IOException, InterruptedException {
+        long end = volume.stableSeq();
+        StorePosition seen = null;
+        for (long since = clock.nanoTime(); heir.isLocked() && clock.nanoTime() - since < AGENT_NANOS; ) {
+            StorePosition position = History.position(volume, heir);
+            if (volume.changed(ChangeIndex.after(position.seq(), position.ino()), 1).stream()
+                    .noneMatch(next -> next.seq() <= end)) {
+                return;
+            }
+            since = position.equals(seen) ? since : clock.nanoTime();
+            seen = position;
+            log.progress("waiting for the agent to fill " + heir.location() + ": "
+                    + 100 * Math.min(end, position.seq()) / Math.max(1, end) + " % of the changes");
+            clock.sleep(heir.storage().isRemote() ? 10 * POLL_NANOS : POLL_NANOS);
+        }
+    }
+
+    private void copyContents(List<Inheritance> earlier, InheritedCopies copies)
+            throws FsException, IOException, InterruptedException {
+        try (NeededCopies needed = new NeededCopies(context, store, inheritance)) {
+            needed.addPresent();
+            needed.addPast();
+            for (Inheritance one : earlier) {
+                one.forEach(needed::add);
+            }
+            long pause = FIRST_COLD_NANOS;
+            while (true) {
+                long before = copies.copied();
+                long cold = copies.pass(needed);
+                if (cold == 0) {
+                    return;
+                }
+                pause = copies.copied() > before ? FIRST_COLD_NANOS : Math.min(MAX_COLD_NANOS, 2 * pause);
+                log.progress("waiting for " + Counted.of(cold, "copy", "copies") + " from cold storage or tape");
+                clock.sleep(pause);
+            }
+        }
+    }
+
+    /** Gives the heir what the store has itself inherited, and returns the number of its states. */
+    private int passOn(Inheritance earlier) throws IOException {
+        Inheritance next = new Inheritance(heir, earlier.retired());
+        for (long group : earlier.groups()) {
+            Map<String, ArchiveRecord> list = new TreeMap<>();
+            for (Map.Entry<String, ArchiveRecord> copy : earlier.list(group).entrySet()) {
+                ArchiveRecord found = inheritance.find(copy.getValue());
+                if (found != null) {
+                    list.put(copy.getKey(), found);
+                }
+            }
+            next.write(group, list);
+        }
+        return PastCopy.copy(earlier.storage(), next.storage(), clock, log);
+    }
+}

@@ -1,0 +1,101 @@
+package org.scoutfs.archive.stage;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.FailureMark;
+import org.scoutfs.format.IndexMark;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Asks for files whose copies have to be loaded into a drive. Only one agent has the drives, so the way to it is a
+ * stage request in the volume, from its own host as from the others. All threads.
+ */
+final class LoadRequests {
+    /** The second number of the request for a program that waits. It sorts before the user's other requests. */
+    static final long PROGRAM = 0;
+
+    static final long NO_PROGRAM = 1;
+
+    private static final int MAX_ASKED = 2_000_000;
+
+    /** A failure mark counts only for these: another may be of long ago. */
+    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+
+    /** The same for {@link #requestDaily}, since {@link #dayNanos}. */
+    private final Set<Long> askedToday = ConcurrentHashMap.newKeySet();
+
+    private final HostClock clock;
+    private volatile long dayNanos;
+
+    LoadRequests(HostClock clock) {
+        this.clock = clock;
+        this.dayNanos = clock.nanoTime();
+    }
+
+    /**
+     * Puts a file into the queue unless it is there.
+     *
+     * @return whether it has changed a mark
+     * @throws DamagedObjectException if the last request for it was given up; the next call asks again
+     */
+    boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+        return request(indexes, ino, mark, asked, asked::remove);
+    }
+
+    /**
+     * For a caller that tries again for ever. Each request for a lost file loads its damaged cartridge, and changes the
+     * file's marks, so that the catalog goes to tape.
+     *
+     * @throws DamagedObjectException if its request of that day was given up, and there has been no other since
+     */
+    void requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+        if (clock.nanoTime() - dayNanos >= TimeUnit.DAYS.toNanos(1)) {
+            dayNanos = clock.nanoTime();
+            askedToday.clear();
+        }
+        request(indexes, ino, mark, askedToday, askedToday::contains);
+    }
+
+    private static boolean request(
+            @Nullable VolumeIndexes indexes, long ino, IndexMark mark, Set<Long> asked, LongPredicate failureCounts)
+            throws FsException, IOException {
+        if (indexes == null) {
+            throw new FsException(Errno.EOPNOTSUPP, "files come from tape only into a volume of format version 2");
+        }
+        for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
+            List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
+            FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));
+            if (marks.isEmpty() && failure != null && isOfStaging(failure) && failureCounts.test(ino)) {
+                throw new DamagedObjectException(
+                        "the agent with the tape drives has given it up, and its log says more: " + failure.text());
+            }
+            if (asked.size() >= MAX_ASKED) {
+                asked.clear();
+            }
+            asked.add(ino);
+            boolean queued = marks.stream().anyMatch(other -> mark.low() != PROGRAM || other.low() == PROGRAM);
+            if (!queued && OfflineFile.isOffline(file)) {
+                indexes.change(
+                        List.of(AttributeChange.remove(ino, FailureMark.NAME), AttributeChange.add(ino, mark)),
+                        VolumeIndexes.Failed.THROW);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isOfStaging(FailureMark failure) {
+        return failure == FailureMark.LOST || failure == FailureMark.TOO_LARGE || failure == FailureMark.STAGE_REFUSED;
+    }
+}

@@ -1,0 +1,247 @@
+package org.scoutfs.archive.stage;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.format.IndexMark;
+import org.scoutfs.fs.ArchiveContents.WaitingProgram;
+import org.scoutfs.vfs.ArchiveFiles.Waiting;
+
+/**
+ * Finds the programs that wait on one mount for offline contents, and gives their files to the {@link RecallQueue}. One
+ * thread calls {@link #serve}. Waits that are not taken up are still there at the next poll.
+ */
+public final class ProgramRecalls {
+    private static final int BLOCK = 4096;
+    private static final int PAGE = 4096;
+    private static final int MAX_FILES = 4096;
+
+    /** So many of a user's files are taken up although others have used up {@link #MAX_FILES}. */
+    private static final int USER_FILES = 16;
+
+    private static final long ADVICE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final RecallQueue queue;
+    private final Staging staging;
+    private final Volume volume;
+    private final AgentLog log;
+    private final ReadAhead readAhead;
+    private final boolean recalls;
+    private final RecallQueue.Listener listener = new Results();
+
+    /** The files that wait for a restore from cold storage, or for their medium. */
+    private final Set<Long> cold = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong turns = new AtomicLong();
+    private long nextAdviceNanos;
+
+    /** @param recalls false: a wait for a file without a stage request ends with ENODATA */
+    public ProgramRecalls(RecallQueue queue, boolean recalls) {
+        this.queue = queue;
+        this.staging = queue.staging();
+        this.volume = staging.volume;
+        this.log = staging.log;
+        this.recalls = recalls;
+        this.readAhead = new ReadAhead(staging, this::isStaging);
+        this.nextAdviceNanos = staging.clock.nanoTime();
+    }
+
+    /** Whether a file is being staged just now, for a program or for a request. */
+    public boolean isStaging(long ino) {
+        return queue.contains(ino) || readAhead.isInFlight(ino);
+    }
+
+    public boolean isIdle() {
+        return queue.recalls() == 0;
+    }
+
+    /** Returns a number that grows whenever a file is taken up or done with. */
+    public long turns() {
+        return turns.get();
+    }
+
+    /**
+     * Takes up the programs that wait now.
+     *
+     * @return how many places are waited for
+     * @throws FsException if the volume does not answer
+     */
+    public int serve() throws FsException {
+        int places = 0;
+        List<Waiting> page = volume.waiting(0, 0, PAGE);
+        for (;
+                !page.isEmpty();
+                page = volume.waiting(page.getLast().ino(), page.getLast().block(), PAGE)) {
+            take(page);
+            places += page.size();
+        }
+        if (places == 0) {
+            log.troubles().over(ArchiveTrouble.STAGING);
+            cold.forEach(log.troubles()::coldIsOver);
+            cold.clear();
+        }
+        queue.poll();
+        return places;
+    }
+
+    private void take(List<Waiting> waiting) throws FsException {
+        Map<Long, Long> offsets = new LinkedHashMap<>();
+        for (Waiting one : waiting) {
+            if (queue.want(one.ino(), one.block() * BLOCK) && !readAhead.isInFlight(one.ino())) {
+                offsets.putIfAbsent(one.ino(), one.block() * BLOCK);
+            }
+        }
+        if (offsets.isEmpty()) {
+            return;
+        }
+        Map<Long, FileFacts> facts = facts(List.copyOf(offsets.keySet()));
+        Map<Long, Integer> uids = new HashMap<>();
+        for (WaitingProgram program : volume.waitingPrograms(List.copyOf(offsets.keySet()))) {
+            uids.putIfAbsent(program.ino(), program.uid());
+        }
+        for (Map.Entry<Long, Long> wait : offsets.entrySet()) {
+            long ino = wait.getKey();
+            int uid = uids.getOrDefault(ino, 0);
+            FileFacts file = facts.get(ino);
+            if (!recalls
+                    && !isStaging(ino)
+                    && (file == null || file.marks(IndexMark.Kind.STAGE).isEmpty())) {
+                refuse(ino);
+            } else if (queue.recalls() < MAX_FILES || queue.waiting(uid, RecallQueue.Priority.PROGRAM) < USER_FILES) {
+                turns.incrementAndGet();
+                queue.recall(
+                        file == null ? OfflineFile.unknown(ino) : staging.offline(file),
+                        wait.getValue(),
+                        uid,
+                        listener);
+            }
+        }
+    }
+
+    /** The facts choose the lane. With one store there is no choice, and the program is spared the call. */
+    private Map<Long, FileFacts> facts(List<Long> inos) throws FsException {
+        Map<Long, FileFacts> facts = new HashMap<>();
+        if (!recalls || staging.stores().all().size() > 1) {
+            staging.files().facts(inos, (_, _) -> {}).forEach(file -> facts.put(file.ino(), file));
+        }
+        return facts;
+    }
+
+    private void refuse(long ino) throws FsException {
+        int refused = volume.refuseWaiting(ino);
+        log.count(AgentCount.WAITS_REFUSED, refused);
+        turns.incrementAndGet();
+        if (refused > 0 && staging.clock.nanoTime() - nextAdviceNanos >= 0) {
+            nextAdviceNanos = staging.clock.nanoTime() + ADVICE_NANOS;
+            log.problem(volume.name(ino) + " is offline, and a program has got \"" + Errno.ENODATA.text()
+                    + "\" for it because of --no-recall ("
+                    + Counted.of(log.get(AgentCount.WAITS_REFUSED), "operation")
+                    + " so far): use 'scoutfs archive stage' on files before they are read or changed");
+        }
+    }
+
+    private final class Results implements RecallQueue.Listener {
+        @Override
+        public void starting(long ino, int uid) {
+            try {
+                if (recalls) {
+                    readAhead.recall(ino, uid);
+                }
+            } catch (FsException e) {
+                // The job reports what is wrong with the file that is waited for.
+            }
+        }
+
+        @Override
+        public void ended(long ino, int uid, RecallResult result) {
+            if (cold.remove(ino)) {
+                log.troubles().coldIsOver(ino);
+            }
+            try {
+                settle(ino, uid, result);
+            } catch (FsException e) {
+                putOff(ino, Failures.line(e));
+            } finally {
+                turns.incrementAndGet();
+            }
+        }
+    }
+
+    private void settle(long ino, int uid, RecallResult result) throws FsException {
+        if (result instanceof RecallResult.Later later) {
+            String problem = later.problem();
+            if (problem != null) {
+                putOff(ino, problem);
+            }
+            return;
+        }
+        log.troubles().over(ArchiveTrouble.STAGING, ino);
+        switch (result) {
+            case RecallResult.Cold _ -> waitsForCold(ino);
+            case RecallResult.Unloaded _ -> requestLoad(ino, uid);
+            case RecallResult.Failed failed when !failed.inPart() -> fail(ino, failed.why());
+            // A file that has only changed is taken up again by the next poll.
+            case RecallResult.Changed _ when !volume.isOpenable(ino) -> fail(ino, "it was removed");
+            default -> {}
+        }
+    }
+
+    private void waitsForCold(long ino) {
+        log.troubles().waitsForCold(ino, volume.name(ino));
+        cold.add(ino);
+    }
+
+    /** The programs go on when the contents are staged, on whichever host. */
+    private void requestLoad(long ino, int uid) throws FsException {
+        VolumeIndexes indexes = staging.indexes();
+        IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), LoadRequests.PROGRAM);
+        try {
+            if (staging.loadRequests.request(indexes, ino, mark) && indexes != null) {
+                IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
+                List<Long> neighbours = recalls ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
+                indexes.change(
+                        neighbours.stream()
+                                .map(other -> AttributeChange.add(other, ahead))
+                                .toList(),
+                        (_, _) -> {});
+                indexes.refresh();
+            }
+            waitsForCold(ino);
+        } catch (IOException e) {
+            log.troubles().report(ArchiveTrouble.LOST, ino, volume.name(ino) + ": " + Reason.of(e));
+            fail(ino, Reason.of(e));
+        }
+    }
+
+    private void fail(long ino, String why) throws FsException {
+        int failed = volume.failWaiting(ino, 0, Long.MAX_VALUE & -BLOCK);
+        log.count(AgentCount.WAITS_FAILED, failed);
+        log.problem("cannot stage " + volume.name(ino) + ", "
+                + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + why);
+    }
+
+    private void putOff(long ino, String why) {
+        String name = volume.name(ino);
+        log.count(AgentCount.STAGES_PUT_OFF, 1);
+        log.troubles().report(ArchiveTrouble.STAGING, ino, name + ": " + why);
+        log.problem("staging of " + name + " is put off, who waits goes on waiting: " + why);
+    }
+}

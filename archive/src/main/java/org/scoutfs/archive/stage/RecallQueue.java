@@ -1,0 +1,381 @@
+package org.scoutfs.archive.stage;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stage.Recaller.Piece;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.error.FsException;
+
+/**
+ * The files that one process has to stage. It decides what runs when, and when a file is tried again. All threads.
+ *
+ * <p>Each store has a lane with so many places for programs, and so many for requests. A piece of work takes a place in
+ * the lane of the best store that has its files. So a store that hangs holds up only the files that no other store has,
+ * and no program waits behind a request. Within a lane users take turns, a slice or a batch at a time.
+ */
+public final class RecallQueue {
+    private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final Staging staging;
+    private final StoreSet stores;
+    private final Recaller recaller;
+    private final Executor threads;
+    private final Places places;
+    private final RecallLane loading;
+    private final Map<Priority, Backoff<Long>> retries;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+
+    /** The pieces that wait. The route whose turn it is comes first. */
+    private final SequencedMap<Route, Turns<Queued>> waiting = new LinkedHashMap<>();
+
+    private final Map<Lane, Integer> running = new HashMap<>();
+
+    /** The files that wait or run, with the jobs of those that programs wait for. */
+    private final Map<Long, StageJob> recalled = new ConcurrentHashMap<>();
+
+    private final Set<Long> requested = ConcurrentHashMap.newKeySet();
+
+    /** For whom a file is staged. */
+    enum Priority {
+        PROGRAM,
+        REQUEST
+    }
+
+    /** How many pieces of each priority run at the same time in the lane of one store. */
+    public record Places(int programs, int requests) {
+        /** Returns how many threads the queue can keep busy. */
+        public int threads(StoreSet stores) {
+            return (programs + requests) * Math.max(1, stores.all().size());
+        }
+    }
+
+    /** Learns what becomes of files. It is called on the threads that stage, and must not wait for them. */
+    interface Listener {
+        /** Is called before the first slice of a file that a program waits for. */
+        default void starting(long ino, int uid) {}
+
+        /** Whether a program on some host waits for a requested file. */
+        default boolean isAwaited(long ino) {
+            return false;
+        }
+
+        void ended(long ino, int uid, RecallResult result);
+    }
+
+    private record Queued(Piece piece, int uid, Priority priority, Listener listener, boolean first) {
+        Queued next(Piece rest) {
+            return new Queued(rest, uid, priority, listener, false);
+        }
+    }
+
+    /** Pieces that may come from the same stores. */
+    private record Route(Priority priority, List<ArchiveStore> stores) {}
+
+    private record Lane(long store, Priority priority) {}
+
+    private record Running(Queued queued, Lane lane) {}
+
+    /**
+     * @param threads has {@link Places#threads}
+     * @param loading takes the requested files whose media this process can load
+     */
+    public RecallQueue(Staging staging, Executor threads, Places places, RecallLane loading) {
+        this.staging = staging;
+        this.stores = staging.stores();
+        this.recaller = new Recaller(staging);
+        this.threads = threads;
+        this.places = places;
+        this.loading = loading;
+        this.retries = Map.of(
+                Priority.PROGRAM,
+                new Backoff<>(staging.clock, PROGRAM_RETRY_NANOS, PROGRAM_RETRY_NANOS),
+                Priority.REQUEST,
+                new Backoff<>(staging.clock, FIRST_RETRY_NANOS, MAX_RETRY_NANOS));
+    }
+
+    Staging staging() {
+        return staging;
+    }
+
+    Recaller recaller() {
+        return recaller;
+    }
+
+    private Backoff<Long> retries(Priority priority) {
+        return Objects.requireNonNull(retries.get(priority));
+    }
+
+    /** Whether a file waits or runs. */
+    public boolean contains(long ino) {
+        return recalled.containsKey(ino) || requested.contains(ino);
+    }
+
+    /** Returns how many files wait or run for programs. */
+    int recalls() {
+        return recalled.size();
+    }
+
+    /** Whether a requested file is in no lane, and its last failure is long enough ago. */
+    boolean takesRequest(long ino, boolean awaited) {
+        return !loading.has(ino, awaited)
+                && !contains(ino)
+                && !retries(Priority.REQUEST).isPaused(ino);
+    }
+
+    /** Lets a request rest as if it had failed. */
+    void putOffRequest(long ino) {
+        retries(Priority.REQUEST).failed(ino);
+    }
+
+    /**
+     * Notes where a program waits in a file that is being staged.
+     *
+     * @return whether the file has to be added: it is not here, and its last failure is long enough ago
+     */
+    boolean want(long ino, long offset) {
+        StageJob job = recalled.get(ino);
+        if (job != null) {
+            job.want(offset);
+        }
+        return job == null && !retries(Priority.PROGRAM).isPaused(ino);
+    }
+
+    /** Adds a file that a program waits for at an offset. */
+    void recall(OfflineFile file, long offset, int uid, Listener listener) {
+        StageJob job = new StageJob(staging, file.ino(), offset);
+        recalled.put(file.ino(), job);
+        enqueue(List.of(new Queued(new Piece(List.of(file), job), uid, Priority.PROGRAM, listener, true)), false);
+        poll();
+    }
+
+    /** Adds requested files. They are staged in the order of the store. */
+    void request(List<OfflineFile> files, int uid, Listener listener) {
+        List<OfflineFile> own = new ArrayList<>();
+        for (OfflineFile file : files) {
+            if (goesToLane(file, listener)) {
+                listener.ended(file.ino(), uid, new RecallResult.InLane());
+            } else {
+                own.add(file);
+                requested.add(file.ino());
+            }
+        }
+        SmallStaging.Plan plan = staging.small.plan(own);
+        enqueue(
+                Stream.concat(
+                                plan.batches().stream().map(batch -> new Piece(batch, null)),
+                                plan.singles().stream().map(recaller::whole))
+                        .map(piece -> new Queued(piece, uid, Priority.REQUEST, listener, true))
+                        .toList(),
+                false);
+        poll();
+    }
+
+    /** A small file needs no job to find out which medium it begins on. */
+    private boolean goesToLane(OfflineFile file, Listener listener) {
+        try {
+            return file.simple() && loading.add(file, null, listener.isAwaited(file.ino()));
+        } catch (IOException e) {
+            // Its job meets the same failure, and reports it.
+            return false;
+        }
+    }
+
+    /** @param first whether they go before the other pieces of their user */
+    private void enqueue(List<Queued> pieces, boolean first) {
+        lock.lock();
+        try {
+            for (Queued queued : first ? pieces.reversed() : pieces) {
+                Route route =
+                        new Route(queued.priority, queued.piece.files.getFirst().stores(stores));
+                waiting.computeIfAbsent(route, _ -> new Turns<>()).add(queued.uid, queued, first);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns how many pieces of a user wait for a place. */
+    int waiting(int uid, Priority priority) {
+        lock.lock();
+        try {
+            return waiting.entrySet().stream()
+                    .filter(route -> route.getKey().priority == priority)
+                    .mapToInt(route -> route.getValue().size(uid))
+                    .sum();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits at most so long until a condition holds that depends on what listeners have learned. */
+    void await(long nanos, BooleanSupplier until) throws InterruptedException {
+        lock.lock();
+        try {
+            for (long left = nanos; left > 0 && !until.getAsBoolean(); ) {
+                left = staging.clock.awaitNanos(lock, changed, left);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts what has a place now. A store may have gone down or come back, so it has to be called now and then. */
+    void poll() {
+        for (Running next = take(null); next != null; next = take(null)) {
+            Running first = next;
+            try {
+                threads.execute(() -> work(first));
+            } catch (RejectedExecutionException e) {
+                // The agent is ending.
+                return;
+            }
+        }
+        evict().forEach(queued -> end(queued, queued.piece.files, new RecallResult.Later(null)));
+    }
+
+    private void work(Running first) {
+        for (Running piece = first; piece != null; ) {
+            run(piece.queued);
+            piece = take(piece.lane);
+            if (piece != null) {
+                poll();
+            }
+        }
+    }
+
+    /** @param freed the lane of a piece that has ended */
+    private @Nullable Running take(@Nullable Lane freed) {
+        lock.lock();
+        try {
+            if (freed != null) {
+                running.merge(freed, -1, Integer::sum);
+                changed.signalAll();
+            }
+            for (Route route : waiting.keySet()) {
+                Lane lane = lane(route);
+                if (running.getOrDefault(lane, 0) < places(lane)) {
+                    Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route));
+                    Queued next = pieces.next();
+                    if (!pieces.isEmpty()) {
+                        waiting.put(route, pieces);
+                    }
+                    running.merge(lane, 1, Integer::sum);
+                    return new Running(next, lane);
+                }
+            }
+            return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Lane lane(Route route) {
+        return new Lane(route.stores.isEmpty() ? 0 : stores.best(route.stores).id(), route.priority);
+    }
+
+    /** Store and device belong to the programs first, but programs that never stop do not stop the requests. */
+    private int places(Lane lane) {
+        return lane.priority == Priority.PROGRAM
+                ? places.programs
+                : running.getOrDefault(new Lane(lane.store, Priority.PROGRAM), 0) > 0 ? 1 : places.requests;
+    }
+
+    /** Requests that wait for stores which are all down would keep those of the same user from being read. */
+    private List<Queued> evict() {
+        lock.lock();
+        try {
+            List<Queued> evicted = new ArrayList<>();
+            for (Route route : List.copyOf(waiting.keySet())) {
+                if (route.priority == Priority.REQUEST
+                        && route.stores.stream()
+                                .allMatch(store -> stores.stalledNanos(store) > 0 && stores.isDown(store))) {
+                    for (Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route)); !pieces.isEmpty(); ) {
+                        evicted.add(pieces.next());
+                    }
+                }
+            }
+            return evicted;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run(Queued queued) {
+        List<OfflineFile> files = queued.piece.files;
+        try {
+            if (queued.piece.job == null) {
+                runBatch(queued);
+                return;
+            }
+            if (queued.first && queued.priority == Priority.PROGRAM) {
+                queued.listener.starting(files.getFirst().ino(), queued.uid);
+            }
+            RecallResult result = recaller.slice(queued.piece);
+            if (result == null) {
+                // A request goes on before the next one, so that each file is read in one go.
+                enqueue(List.of(queued.next(queued.piece)), queued.priority == Priority.REQUEST);
+            } else {
+                end(queued, files, toLane(queued, result));
+            }
+        } catch (FsException | IOException e) {
+            end(queued, files, new RecallResult.Later(e));
+        }
+    }
+
+    /** The files that a batch leaves offline get jobs, which say what is wrong. */
+    private void runBatch(Queued queued) throws FsException {
+        List<OfflineFile> files = queued.piece.files;
+        List<OfflineFile> left =
+                files.stream().anyMatch(file -> recaller.heldUp(file) != null) ? files : staging.small.stage(files);
+        enqueue(left.stream().map(file -> queued.next(recaller.whole(file))).toList(), true);
+        Set<Long> offline = left.stream().map(OfflineFile::ino).collect(Collectors.toSet());
+        end(queued, files.stream().filter(file -> !offline.contains(file.ino())).toList(), new RecallResult.Staged());
+    }
+
+    private RecallResult toLane(Queued queued, RecallResult result) throws IOException {
+        OfflineFile file = queued.piece.files.getFirst();
+        return result instanceof RecallResult.Unloaded(UnloadedException where)
+                        && queued.priority == Priority.REQUEST
+                        && loading.add(file, where, queued.listener.isAwaited(file.ino()))
+                ? new RecallResult.InLane()
+                : result;
+    }
+
+    private void end(Queued queued, List<OfflineFile> files, RecallResult result) {
+        for (OfflineFile file : files) {
+            switch (result) {
+                case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ ->
+                    retries(queued.priority).failed(file.ino());
+                default -> retries(queued.priority).succeeded(file.ino());
+            }
+            try {
+                queued.listener.ended(file.ino(), queued.uid, result);
+            } finally {
+                (queued.priority == Priority.PROGRAM ? recalled.keySet() : requested).remove(file.ino());
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package org.scoutfs.archive.stage;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.format.FailureMark;
+
+/** Does one piece of the work of staging, and decides which failures are for good. All threads. */
+public final class Recaller {
+    /** Between two polls whether an object was restored from cold storage, which takes minutes to hours. */
+    private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Staging staging;
+    private final Volume volume;
+
+    /** One request shows that a pack is cold for all files in it. */
+    private final Backoff<String> coldObjects;
+
+    /** A batch of small files; or one file, whose job does a slice each time. */
+    public static final class Piece {
+        final List<OfflineFile> files;
+        final @Nullable StageJob job;
+
+        Piece(List<OfflineFile> files, @Nullable StageJob job) {
+            this.files = files;
+            this.job = job;
+        }
+    }
+
+    public Recaller(Staging staging) {
+        this.staging = staging;
+        this.volume = staging.volume;
+        this.coldObjects = new Backoff<>(staging.clock, COLD_NANOS, COLD_NANOS);
+    }
+
+    /** Returns the piece that stages all of one file. */
+    public Piece whole(OfflineFile file) {
+        return new Piece(List.of(file), new StageJob(staging, file.ino(), StageJob.WHOLE));
+    }
+
+    /** Returns why a file is not to be tried now; null if it may be. */
+    @Nullable
+    RecallResult heldUp(OfflineFile file) {
+        if (coldObjects.isPaused(file.objects())) {
+            return new RecallResult.Cold(file.objects());
+        }
+        List<ArchiveStore> stores = file.stores(staging.stores());
+        boolean down = !stores.isEmpty() && stores.stream().allMatch(staging.stores()::isPaused);
+        return down || staging.stop.getAsBoolean() ? new RecallResult.Later(null) : null;
+    }
+
+    /** Lets the files of cold objects be tried at once, for a caller that has seen restores end. */
+    void forgetCold() {
+        coldObjects.clear();
+    }
+
+    /**
+     * Does a slice of a piece with one file.
+     *
+     * @return null if there is more to do
+     * @throws FsException if the mount has ended
+     */
+    public @Nullable RecallResult slice(Piece piece) throws FsException {
+        OfflineFile file = piece.files.getFirst();
+        StageJob job = Objects.requireNonNull(piece.job);
+        RecallResult held = heldUp(file);
+        if (held != null) {
+            return held;
+        }
+        try {
+            if (file.simple() && !job.isRecall() && !staging.space.has(file.bytes())) {
+                // A job would read the store first.
+                return refused(staging.space.full(file.bytes()), job, file.bytes());
+            }
+            return job.slice() == StageJob.Outcome.DONE ? done(job) : null;
+        } catch (DamagedObjectException e) {
+            return lost(file.ino(), Reason.of(e), false);
+        } catch (UnloadedException e) {
+            return new RecallResult.Unloaded(e);
+        } catch (ColdObjectException e) {
+            coldObjects.failed(file.objects());
+            return new RecallResult.Cold(file.objects());
+        } catch (IOException e) {
+            return new RecallResult.Later(e);
+        } catch (FsException e) {
+            return refused(e, job, job.neededBytes());
+        }
+    }
+
+    private RecallResult done(StageJob job) {
+        String damage = job.damage();
+        if (damage != null) {
+            return lost(job.ino(), damage, true);
+        }
+        staging.log.troubles().over(ArchiveTrouble.LOST, job.ino());
+        return new RecallResult.Staged();
+    }
+
+    private RecallResult lost(long ino, String why, boolean inPart) {
+        staging.log.troubles().report(ArchiveTrouble.LOST, ino, volume.name(ino) + ": " + why);
+        return new RecallResult.Failed(FailureMark.LOST, why, inPart);
+    }
+
+    /** A program goes on waiting whatever the volume says: only lost contents give it an error. */
+    private RecallResult refused(FsException e, StageJob job, long neededBytes) throws FsException {
+        if (!volume.isAlive()) {
+            throw e;
+        }
+        if (Volume.isGone(e)) {
+            return new RecallResult.Changed();
+        }
+        FailureMark forGood = job.isRecall()
+                ? null
+                : switch (e.errno()) {
+                    case ENOSPC -> {
+                        Volume.Space space = volume.space();
+                        yield neededBytes > space.totalBytes() - space.reserveBytes() ? FailureMark.TOO_LARGE : null;
+                    }
+                    case EPERM, EACCES, EINVAL, EFBIG -> FailureMark.STAGE_REFUSED;
+                    default -> null;
+                };
+        return forGood == null ? new RecallResult.Later(e) : new RecallResult.Failed(forGood, Failures.line(e), false);
+    }
+
+    /** Logs that the request for a file is given up. */
+    public void reportFailed(long ino, RecallResult.Failed failed) {
+        staging.log.problem("cannot stage " + volume.name(ino) + ", the request for it fails: " + failed.why());
+    }
+}

@@ -1,0 +1,266 @@
+package org.scoutfs.archive.stage;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.AgentTroubles;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.archive.volume.VolumeIndexes.Marked;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.FailureMark;
+import org.scoutfs.format.IndexMark;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Follows the stage requests of users, which are the marks of one index, and gives their files to the
+ * {@link RecallQueue}. One thread.
+ *
+ * <p>Each user has a cursor that passes through their entries again and again, a window at a time. A file that cannot
+ * be staged now stays in the index for a later pass. So the first pass orders all restores from cold storage, and gives
+ * all that has to be loaded to its lane.
+ */
+public final class RequestedRecalls {
+    /** The windows of all users share so many entries. */
+    private static final int ALL_ENTRIES = 32_768;
+
+    private static final int MIN_WINDOW = 16;
+    private static final int MAX_WINDOW = 4096;
+
+    /** A user's next window is read when no more pieces than this wait for a place. */
+    private static final int LOW_PIECES = 4;
+
+    /** Between two passes, and more for each entry that was left. */
+    private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long ENTRY_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /** Ending requests costs a commit, so results are gathered for so long. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final RecallQueue queue;
+    private final Staging staging;
+    private final HostClock clock;
+    private final BooleanSupplier serves;
+    private final Map<Long, User> users = new TreeMap<>();
+
+    /** The files that were given to the queue and are not settled, and whether a program waits for each. */
+    private final Map<Long, Boolean> given = new ConcurrentHashMap<>();
+
+    private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger inQueue = new AtomicInteger();
+    private final RecallQueue.Listener listener = new Results();
+    private long nextLogNanos;
+
+    /** Whether a request was left because of a failure or a cold copy. */
+    private boolean incomplete;
+
+    private record Ended(long ino, int uid, RecallResult result) {}
+
+    private static final class User {
+        final long uid;
+        Marked cursor;
+        long notBeforeNanos;
+        int passes;
+
+        /** The entries of this pass, and those among them that were given to the queue or have ended. */
+        long seen;
+
+        long taken;
+
+        User(long uid, long nowNanos) {
+            this.uid = uid;
+            this.cursor = Marked.first(IndexMark.Kind.STAGE, uid);
+            this.notBeforeNanos = nowNanos;
+        }
+    }
+
+    private final class Results implements RecallQueue.Listener {
+        @Override
+        public boolean isAwaited(long ino) {
+            return given.getOrDefault(ino, false);
+        }
+
+        @Override
+        public void ended(long ino, int uid, RecallResult result) {
+            ended.add(new Ended(ino, uid, result));
+            inQueue.decrementAndGet();
+        }
+    }
+
+    /** @param serves whether this agent is the one to serve; asked only while the index has entries */
+    public RequestedRecalls(RecallQueue queue, BooleanSupplier serves) {
+        this.queue = queue;
+        this.staging = queue.staging();
+        this.clock = staging.clock;
+        this.serves = serves;
+        this.nextLogNanos = clock.nanoTime();
+    }
+
+    /**
+     * Gives each user one turn, waits a moment for results, and ends the requests that are done.
+     *
+     * @return whether there may be more to do at once
+     */
+    public boolean round() throws FsException, InterruptedException {
+        return round(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Makes one pass through all requests that were committed.
+     *
+     * @return whether none had to be left or given up
+     */
+    public boolean drain() throws FsException, InterruptedException {
+        VolumeIndexes indexes = staging.indexes();
+        if (indexes != null) {
+            indexes.refresh();
+        }
+        users.clear();
+        incomplete = false;
+        while (round(1) && !staging.stop.getAsBoolean()) {
+            // The next round follows at once.
+        }
+        return !incomplete;
+    }
+
+    private boolean round(int maxPasses) throws FsException, InterruptedException {
+        VolumeIndexes indexes = staging.indexes();
+        if (indexes == null) {
+            return false;
+        }
+        Set<Long> present = new HashSet<>();
+        List<User> reading = new ArrayList<>();
+        for (long uid = 0; uid <= IndexMark.MAX_NUMBER; uid++) {
+            List<Marked> first = indexes.marked(Marked.first(IndexMark.Kind.STAGE, uid), 1);
+            if (first.isEmpty() || staging.stop.getAsBoolean() || !serves.getAsBoolean()) {
+                break;
+            }
+            uid = first.getFirst().mark().high();
+            present.add(uid);
+            User user = users.computeIfAbsent(uid, number -> new User(number, clock.nanoTime()));
+            boolean due = user.passes < maxPasses && clock.nanoTime() - user.notBeforeNanos >= 0;
+            if (due && (!isLow(user) || readWindow(indexes, user))) {
+                reading.add(user);
+            }
+        }
+        users.keySet().retainAll(present);
+        queue.poll();
+        queue.await(GATHER_NANOS, () -> inQueue.get() == 0 || reading.stream().anyMatch(this::isLow));
+        settle(indexes);
+        return !reading.isEmpty() || !given.isEmpty();
+    }
+
+    private boolean isLow(User user) {
+        return queue.waiting((int) user.uid, RecallQueue.Priority.REQUEST) <= LOW_PIECES;
+    }
+
+    /** Returns false if the pass is over. */
+    private boolean readWindow(VolumeIndexes indexes, User user) throws FsException {
+        int window = Math.clamp(ALL_ENTRIES / users.size(), MIN_WINDOW, MAX_WINDOW);
+        List<Marked> entries = indexes.marked(user.cursor, window).stream()
+                .filter(entry -> entry.mark().high() == user.uid)
+                .toList();
+        if (entries.isEmpty()) {
+            user.notBeforeNanos = clock.nanoTime() + PASS_NANOS + Math.max(0, user.seen - user.taken) * ENTRY_NANOS;
+            user.cursor = Marked.first(IndexMark.Kind.STAGE, user.uid);
+            user.passes++;
+            user.seen = 0;
+            user.taken = 0;
+            return false;
+        }
+        user.cursor = entries.getLast().next();
+        user.seen += entries.size();
+        Map<Long, Boolean> due = new LinkedHashMap<>();
+        for (Marked entry : entries) {
+            boolean awaited = entry.mark().low() == LoadRequests.PROGRAM;
+            if (queue.takesRequest(entry.ino(), awaited) && !given.containsKey(entry.ino())) {
+                due.merge(entry.ino(), awaited, Boolean::logicalOr);
+            }
+        }
+        request(indexes, user, due);
+        return true;
+    }
+
+    private void request(VolumeIndexes indexes, User user, Map<Long, Boolean> due) throws FsException {
+        int uid = (int) user.uid;
+        List<OfflineFile> files = new ArrayList<>();
+        VolumeIndexes.Failed unreadable = (ino, why) -> ended.add(new Ended(ino, uid, new RecallResult.Later(why)));
+        for (FileFacts facts : indexes.facts(List.copyOf(due.keySet()), false, unreadable)) {
+            if (facts.marks(IndexMark.Kind.STAGE).isEmpty()) {
+                continue;
+            }
+            user.taken++;
+            given.put(facts.ino(), Objects.requireNonNull(due.remove(facts.ino())));
+            if (OfflineFile.isOffline(facts)) {
+                files.add(staging.offline(facts));
+            } else {
+                ended.add(new Ended(facts.ino(), uid, new RecallResult.Staged()));
+            }
+        }
+        // These entries are stale, or are attributes of another program in the same index.
+        due.keySet().forEach(queue::putOffRequest);
+        inQueue.addAndGet(files.size());
+        queue.request(files, uid, listener);
+    }
+
+    /** Ends the requests of the files that are online or were given up. The others stay for a later pass. */
+    private void settle(VolumeIndexes indexes) throws FsException {
+        List<Ended> results = new ArrayList<>();
+        for (Ended next = ended.poll(); next != null; next = ended.poll()) {
+            results.add(next);
+            given.remove(next.ino);
+        }
+        Set<Long> over = new LinkedHashSet<>();
+        Map<Long, FailureMark> failures = new LinkedHashMap<>();
+        for (Ended file : results) {
+            switch (file.result) {
+                case RecallResult.Staged _, RecallResult.Changed _ -> over.add(file.ino);
+                case RecallResult.Failed failed -> {
+                    queue.recaller().reportFailed(file.ino, failed);
+                    failures.put(file.ino, failed.mark());
+                    over.add(file.ino);
+                    incomplete = true;
+                }
+                case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ -> incomplete = true;
+                case RecallResult.InLane _ -> {}
+            }
+        }
+        report(results);
+        Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures);
+        stay.forEach(queue::putOffRequest);
+        incomplete |= !stay.isEmpty();
+        if (!over.isEmpty() && given.isEmpty()) {
+            indexes.refresh();
+        }
+    }
+
+    private void report(List<Ended> results) {
+        List<Ended> problems = results.stream()
+                .filter(file -> file.result instanceof RecallResult.Later later && later.why() != null)
+                .toList();
+        staging.log.count(AgentCount.STAGES_PUT_OFF, problems.size());
+        if (!problems.isEmpty() && clock.nanoTime() - nextLogNanos >= 0) {
+            nextLogNanos = clock.nanoTime() + LOG_NANOS;
+            Ended first = problems.getFirst();
+            String what = staging.volume.name(first.ino) + ": " + ((RecallResult.Later) first.result).problem();
+            staging.log.problem("a request of user " + Integer.toUnsignedString(first.uid) + " stays in the queue: "
+                    + AgentTroubles.summary(what, problems.size(), "file"));
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package org.scoutfs.archive.status;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.Marks;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * The result of a search for the released files whose contents are only in stores that are lost or left out. It is a
+ * mark of the root directory, so that the next agent goes on with it.
+ *
+ * @param stores a word for the ids of these stores
+ * @param next where the search goes on; null if it is complete
+ * @param first the inode numbers of the first files
+ */
+public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, List<Long> first) {
+    static final int MAX_NAMED = 100;
+
+    private static final String NAME = Marks.PLAIN + "stranded";
+    private static final Pattern TEXT =
+            Pattern.compile("(\\S+) (?:done|(\\d{1,18})\\.(\\d{1,18})) (\\d{1,18})((?: \\d{1,18})*+)");
+
+    /** Returns null if the volume has no such stores. A search that has not begun is at its start. */
+    public static @Nullable StrandedFiles read(Volume volume, ArchiveSettings settings) throws FsException {
+        Set<Long> ids = settings.ids(state -> state == KnownStore.State.LOST || state == KnownStore.State.OMITTED);
+        if (ids.isEmpty()) {
+            return null;
+        }
+        // A store may come back, get more files, and be left out again.
+        String stores = Long.toHexString(ids.stream().reduce(0L, (a, b) -> a ^ b)) + "." + settings.changedSeconds();
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            Matcher words = TEXT.matcher(Objects.requireNonNullElse(root.record(NAME), ""));
+            if (!words.matches() || !words.group(1).equals(stores)) {
+                return start(stores);
+            }
+            return new StrandedFiles(
+                    stores,
+                    words.group(2) == null
+                            ? null
+                            : new SeqEntry(Long.parseLong(words.group(2)), Long.parseLong(words.group(3))),
+                    Long.parseLong(words.group(4)),
+                    Stream.of(words.group(5).split(" "))
+                            .filter(word -> !word.isEmpty())
+                            .map(Long::valueOf)
+                            .toList());
+        }
+    }
+
+    static StrandedFiles start(String stores) {
+        return new StrandedFiles(stores, ChangeIndex.START, 0, List.of());
+    }
+
+    /** @param after null if these were the last files */
+    StrandedFiles plus(List<Long> found, @Nullable SeqEntry after) {
+        return new StrandedFiles(
+                stores,
+                after,
+                count + found.size(),
+                Stream.concat(first.stream(), found.stream()).limit(MAX_NAMED).toList());
+    }
+
+    void write(Volume volume) throws FsException {
+        String text = stores + " " + (next == null ? "done" : next.seq() + "." + next.ino()) + " " + count
+                + first.stream().map(ino -> " " + ino).collect(Collectors.joining());
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            root.setRecord(NAME, text);
+        }
+    }
+}

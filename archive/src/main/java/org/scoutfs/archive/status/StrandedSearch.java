@@ -1,0 +1,105 @@
+package org.scoutfs.archive.status;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
+import org.scoutfs.archive.report.AgentTroubles;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/** Finds the {@link StrandedFiles}, and reports them as troubles. For the agent that releases. One thread. */
+public final class StrandedSearch {
+    /** Saving locks the root directory for all hosts. A complete result is checked as often. */
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final FileStatuses statuses;
+    private final Set<Long> reported = new HashSet<>();
+    private @Nullable StrandedFiles state;
+    private long dueNanos;
+
+    public StrandedSearch(ArchiveContext context) {
+        this.context = context;
+        this.volume = context.volume();
+        this.statuses = new FileStatuses(context);
+        this.dueNanos = context.clock().nanoTime();
+    }
+
+    /** Searches a batch of files, and returns whether there are more. */
+    public boolean step() throws FsException {
+        StrandedFiles before =
+                state == null ? StrandedFiles.read(volume, context.stores().settings()) : state;
+        boolean due = context.clock().nanoTime() - dueNanos >= 0;
+        if (before == null || before.next() == null && !due) {
+            return false;
+        }
+        StrandedFiles now = before.next() == null ? before : search(before, before.next());
+        state = now;
+        if (now.next() == null || due) {
+            dueNanos = context.clock().nanoTime() + PAUSE_NANOS;
+            if (!now.equals(before)) {
+                now.write(volume);
+            }
+            if (!report(now) && now.next() == null) {
+                // Files were removed, or staged from a store that was named by hand.
+                state = StrandedFiles.start(now.stores());
+                return true;
+            }
+        }
+        return now.next() != null;
+    }
+
+    private StrandedFiles search(StrandedFiles before, SeqEntry from) throws FsException {
+        List<SeqEntry> batch = new ChangeIndex(volume, from).next();
+        List<Long> found = stranded(batch.stream().map(SeqEntry::ino).toList()).stream()
+                .map(FileStatus::ino)
+                .toList();
+        return before.plus(
+                found,
+                batch.isEmpty()
+                        ? null
+                        : ChangeIndex.after(
+                                batch.getLast().seq(), batch.getLast().ino()));
+    }
+
+    private List<FileStatus> stranded(List<Long> inos) throws FsException {
+        Set<Long> unusable = context.stores().unusable();
+        return inos.isEmpty()
+                ? List.of()
+                : statuses.facts(inos, (_, _) -> {}).stream()
+                        .map(facts -> new FileStatus(facts, Rule.UNKNOWN, Set.of(), unusable))
+                        .filter(FileStatus::isStranded)
+                        .toList();
+    }
+
+    /** Returns whether all the named files are still stranded. */
+    private boolean report(StrandedFiles result) throws FsException {
+        List<FileStatus> files = stranded(result.first());
+        AgentTroubles troubles = context.log().troubles();
+        Set<Long> over = new HashSet<>(reported);
+        for (FileStatus file : files) {
+            String text = volume.name(file.ino()) + ": it is only in the store "
+                    + context.stores().shown(file.offlineCopies().getFirst().store())
+                    + ", which the volume no longer uses"
+                    + (result.count() > StrandedFiles.MAX_NAMED ? " (one of " + result.count() + " such files)" : "");
+            troubles.report(ArchiveTrouble.LOST, file.ino(), text);
+            if (reported.add(file.ino()) && reported.size() == 1) {
+                context.log().problem(text + "; 'scoutfs archive store list' says more");
+            }
+            over.remove(file.ino());
+        }
+        over.forEach(ino -> troubles.over(ArchiveTrouble.LOST, ino));
+        reported.removeAll(over);
+        return files.size() == result.first().size();
+    }
+}

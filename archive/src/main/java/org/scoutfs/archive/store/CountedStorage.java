@@ -1,0 +1,138 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/** A storage whose calls are counted in a {@link StoreActivity}. */
+record CountedStorage(ObjectStorage storage, StoreActivity activity) implements ObjectStorage {
+    @Override
+    public String location() {
+        return storage.location();
+    }
+
+    @Override
+    public @Nullable Path directory() {
+        return storage.directory();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return storage.isRemote();
+    }
+
+    @Override
+    public Upload create(String name, long expectedBytes) throws IOException {
+        Upload upload = activity.call(() -> storage.create(name, expectedBytes));
+        return new Upload() {
+            @Override
+            public void write(ByteBuffer bytes) throws IOException {
+                activity.run(() -> upload.write(bytes));
+            }
+
+            @Override
+            public void finish() throws IOException {
+                activity.run(upload::finish);
+            }
+
+            @Override
+            public String checksum() {
+                return upload.checksum();
+            }
+
+            @Override
+            public void close() throws IOException {
+                activity.run(upload::close);
+            }
+        };
+    }
+
+    @Override
+    public void put(String name, byte[] contents) throws IOException {
+        activity.run(() -> storage.put(name, contents));
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+        return activity.call(() -> storage.get(name));
+    }
+
+    @Override
+    public void read(String name, long position, ByteBuffer to) throws IOException {
+        activity.run(() -> storage.read(name, position, to));
+    }
+
+    @Override
+    public void orderRestore(String name) throws IOException {
+        activity.run(() -> storage.orderRestore(name));
+    }
+
+    @Override
+    public void makeDurable(String name) throws IOException {
+        activity.run(() -> storage.makeDurable(name));
+    }
+
+    @Override
+    public String keepsDeleted() throws IOException {
+        return activity.call(storage::keepsDeleted);
+    }
+
+    @Override
+    public @Nullable Info info(String name) throws IOException {
+        return activity.call(() -> Optional.ofNullable(storage.info(name))).orElse(null);
+    }
+
+    /** The time that the visitor takes is not that of the storage. */
+    @Override
+    public void forEach(String prefix, Visitor visitor) throws IOException {
+        activity.run(() -> storage.forEach(prefix, object -> {
+            activity.end();
+            try {
+                return visitor.visit(object);
+            } finally {
+                activity.begin();
+            }
+        }));
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+        activity.run(() -> storage.delete(names));
+    }
+
+    @Override
+    public List<ColdObjectException> awaited() {
+        return storage.awaited();
+    }
+
+    @Override
+    public @Nullable Held tryLock(String name) throws IOException {
+        return activity.call(() -> Optional.ofNullable(storage.tryLock(name))).orElse(null);
+    }
+
+    @Override
+    public boolean isLocked(String name) throws IOException {
+        return activity.call(() -> storage.isLocked(name));
+    }
+
+    @Override
+    public long removeLeftovers() throws IOException {
+        return activity.call(storage::removeLeftovers);
+    }
+
+    @Override
+    public boolean isFull() throws IOException {
+        return activity.call(storage::isFull);
+    }
+
+    @Override
+    public void close() {
+        storage.close();
+    }
+}

@@ -1,0 +1,78 @@
+package org.scoutfs.archive.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/** A small object of lines {@code NAME VALUE}, whose last line is their checksum. Unknown names are ignored. */
+public final class Fields {
+    private final Map<String, String> values = new LinkedHashMap<>();
+
+    public Fields with(String name, Object value) {
+        values.put(name, value.toString().replace('\n', ' ').replace('\r', ' '));
+        return this;
+    }
+
+    /** @throws IllegalArgumentException if it is missing */
+    public String text(String name) {
+        String value = values.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("it lacks " + name);
+        }
+        return value;
+    }
+
+    public boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    public long number(String name) {
+        return Long.parseLong(text(name));
+    }
+
+    /** As {@code NAME.0}, {@code NAME.1} and so on. */
+    public Fields withList(String name, List<String> list) {
+        for (int i = 0; i < list.size(); i++) {
+            with(name + "." + i, list.get(i));
+        }
+        return this;
+    }
+
+    public List<String> list(String name) {
+        List<String> list = new ArrayList<>();
+        while (values.containsKey(name + "." + list.size())) {
+            list.add(text(name + "." + list.size()));
+        }
+        return list;
+    }
+
+    public byte[] encode() {
+        StringBuilder text = new StringBuilder();
+        values.forEach(
+                (name, value) -> text.append(name).append(' ').append(value).append('\n'));
+        return (text + lastLine(text.toString())).getBytes(UTF_8);
+    }
+
+    /** @throws IllegalArgumentException if it is damaged */
+    public static Fields decode(byte[] bytes) {
+        String text = new String(bytes, UTF_8);
+        String before = text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1);
+        if (!text.substring(before.length()).equals(lastLine(before))) {
+            throw new IllegalArgumentException("its checksum is wrong");
+        }
+        Fields fields = new Fields();
+        before.lines().map(line -> line.split(" ", 2)).forEach(words -> fields.with(words[0], words[words.length - 1]));
+        return fields;
+    }
+
+    private static String lastLine(String before) {
+        CRC32C crc = new CRC32C();
+        crc.update(before.getBytes(UTF_8));
+        return "crc32c " + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+    }
+}

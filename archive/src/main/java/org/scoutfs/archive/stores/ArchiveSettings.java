@@ -1,0 +1,238 @@
+package org.scoutfs.archive.stores;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Fields;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
+
+/**
+ * What a volume knows of its archive: its stores and its settings. The volume keeps them in an attribute of its root
+ * directory, and each store has a copy for restores (docs/dev/archive-store.md#the-settings).
+ *
+ * @param stores in the order in which they were added
+ * @param changedSeconds the Unix time of the last change; it always rises
+ */
+public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds) {
+    /** The settings of a volume that never had any. */
+    public static final ArchiveSettings NONE = new ArchiveSettings(List.of(), Map.of(), 0);
+
+    /** With their places they have to fit into one attribute. Retired and lost stores count, too. */
+    public static final int MAX_STORES = 64;
+
+    private static final int MAX_BYTES = 60 << 10;
+    private static final int MAX_ATTEMPTS = 10;
+    private static final String OBJECT = "settings";
+    private static final String UNUSABLE = "unusable";
+
+    /** Makes new settings of the present ones. It is called again on its result, which it must leave as it is. */
+    @FunctionalInterface
+    public interface Change {
+        ArchiveSettings apply(ArchiveSettings present) throws FsException;
+    }
+
+    public ArchiveSettings {
+        stores = List.copyOf(stores);
+        values = Map.copyOf(values);
+    }
+
+    public long value(Setting setting) {
+        return values.getOrDefault(setting, setting.unset());
+    }
+
+    /** Returns null if the volume does not know that store. */
+    public @Nullable KnownStore store(long id) {
+        return stores.stream().filter(store -> store.id() == id).findFirst().orElse(null);
+    }
+
+    /** Finds a store by name, id or place. A place means the usable store there before one that it has replaced. */
+    public @Nullable KnownStore called(String text) {
+        return stores.reversed().stream()
+                .filter(store -> store.isCalled(text))
+                .min(Comparator.comparing(store -> !store.state().isUsable()))
+                .orElse(null);
+    }
+
+    /** Returns the ids of the stores that are in some states. */
+    public Set<Long> ids(Predicate<KnownStore.State> states) {
+        return stores.stream()
+                .filter(store -> states.test(store.state()))
+                .map(KnownStore::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the ids of the stores whose copies do not count. */
+    public Set<Long> unusable() {
+        return ids(state -> !state.isUsable());
+    }
+
+    /** As {@link #unusable()}, from the facts that the mount gives to users. */
+    public static Set<Long> unusable(FileFacts file) {
+        return Stream.of(Objects.requireNonNullElse(file.attribute(FileFacts.ARCHIVE_SETTINGS), "")
+                        .split(" "))
+                .filter(word -> word.matches("\\p{XDigit}{16}"))
+                .map(HexFormat::fromHexDigitsToLong)
+                .collect(Collectors.toSet());
+    }
+
+    /** Adds a store, or replaces the one with its id. */
+    public ArchiveSettings with(KnownStore store) {
+        List<KnownStore> all = new ArrayList<>(stores);
+        all.replaceAll(other -> other.id() == store.id() ? store : other);
+        if (store(store.id()) == null) {
+            all.add(store);
+        }
+        return new ArchiveSettings(all, values, changedSeconds);
+    }
+
+    /** @param value null removes it */
+    public ArchiveSettings with(Setting setting, @Nullable Long value) {
+        Map<Setting, Long> all = new HashMap<>(values);
+        all.compute(setting, (_, _) -> value);
+        return new ArchiveSettings(stores, all, changedSeconds);
+    }
+
+    /**
+     * Returns these settings with a store that an agent or a restore was given by its place. A store that was retired
+     * or lost stays so.
+     */
+    public ArchiveSettings learn(long id, String place, long nowSeconds) {
+        KnownStore known = store(id);
+        if (known == null) {
+            return with(new KnownStore(id, unusedName(place), place, KnownStore.State.ACTIVE, true, 0, nowSeconds));
+        }
+        KnownStore moved = known.learned() ? known.withPlace(place) : known;
+        return with(
+                known.state() == KnownStore.State.OMITTED
+                        ? moved.withState(KnownStore.State.ACTIVE, nowSeconds)
+                        : moved);
+    }
+
+    /** Returns these settings after an agent was started with only some stores. Added stores stay. */
+    public ArchiveSettings omitAllBut(Set<Long> named, long nowSeconds) {
+        ArchiveSettings next = this;
+        for (KnownStore store : stores) {
+            if (store.learned() && store.state() == KnownStore.State.ACTIVE && !named.contains(store.id())) {
+                next = next.with(store.withState(KnownStore.State.OMITTED, nowSeconds));
+            }
+        }
+        return next;
+    }
+
+    private String unusedName(String place) {
+        String last = Storages.withoutOptions(place).replaceAll("/+$", "").replaceAll(".*/", "");
+        String plain = last.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[._-]+", "");
+        String base = plain.isEmpty() ? "store" : plain.substring(0, Math.min(plain.length(), 28));
+        String name = base;
+        for (int number = 2; called(name) != null; number++) {
+            name = base + "-" + number;
+        }
+        return name;
+    }
+
+    /** Returns {@link #NONE} if the volume has none, and for a caller who is not root. */
+    public static ArchiveSettings read(Volume volume) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            String text = root.record(FileFacts.ARCHIVE_SETTINGS);
+            return text == null ? NONE : decode(text.getBytes(UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the archive settings of the volume cannot be read: " + e.getMessage(),
+                    new Advice("use the release that wrote them; or remove the attribute " + FileFacts.ARCHIVE_SETTINGS
+                            + " of the root directory, and add the stores again"));
+        }
+    }
+
+    /**
+     * Changes the settings of a volume, durably. It writes nothing if they stay the same. The volume has no call that
+     * compares and sets an attribute, so the change is repeated if another process has replaced it at once.
+     *
+     * @return the settings as they are afterwards
+     */
+    public static ArchiveSettings change(Volume volume, HostClock clock, Change change) throws FsException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            ArchiveSettings present = read(volume);
+            ArchiveSettings next = change.apply(present);
+            if (next.equals(present)) {
+                return present;
+            }
+            long seconds = Math.max(
+                    Math.max(present.changedSeconds, next.changedSeconds) + 1,
+                    clock.wallTime().seconds());
+            byte[] text = new ArchiveSettings(next.stores, next.values, seconds).encode();
+            if (next.stores.size() > MAX_STORES || text.length > MAX_BYTES) {
+                throw new FsException(
+                        Errno.E2BIG, "a volume can know " + MAX_STORES + " stores, whose places have 60 KiB in all");
+            }
+            try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+                root.setRecord(FileFacts.ARCHIVE_SETTINGS, new String(text, UTF_8));
+            }
+            volume.sync();
+        }
+        throw new FsException(Errno.EAGAIN, "other processes keep changing the archive settings: try again");
+    }
+
+    /** Returns the copy in a store; {@link #NONE} if it has none that can be read. */
+    public static ArchiveSettings read(ArchiveStore store) throws IOException {
+        try {
+            return decode(store.storage().get(OBJECT));
+        } catch (NoSuchFileException | ObjectException | IllegalArgumentException e) {
+            return NONE;
+        }
+    }
+
+    /** Brings the copy in a store of the volume up to date. */
+    public void copyTo(ArchiveStore store) throws IOException {
+        if (!stores.isEmpty() && !equals(read(store))) {
+            store.storage().put(OBJECT, encode());
+        }
+    }
+
+    private byte[] encode() {
+        Fields fields = new Fields()
+                .with(
+                        UNUSABLE,
+                        unusable().stream().map(HexFormat.of()::toHexDigits).collect(Collectors.joining(" ")))
+                .with("changed", changedSeconds)
+                .withList("store", stores.stream().map(KnownStore::encode).toList());
+        new TreeMap<>(values).forEach((setting, value) -> fields.with(setting.word(), value));
+        return fields.encode();
+    }
+
+    private static ArchiveSettings decode(byte[] text) {
+        Fields fields = Fields.decode(text);
+        Map<Setting, Long> values = new HashMap<>();
+        for (Setting setting : Setting.values()) {
+            if (fields.has(setting.word())) {
+                values.put(setting, fields.number(setting.word()));
+            }
+        }
+        return new ArchiveSettings(
+                fields.list("store").stream().map(KnownStore::decode).toList(), values, fields.number("changed"));
+    }
+}

@@ -1,0 +1,106 @@
+package org.scoutfs.archive.stores;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Calls that run at the same time, of which the caller takes the results as they come. A call that the caller stops
+ * waiting for goes on, and its result is dropped. One thread uses it.
+ *
+ * @param <K> what tells the calls apart
+ */
+final class Attempts<K, T> {
+    private final HostClock clock;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private final Deque<Ended<K, T>> ended = new ArrayDeque<>();
+    private final List<K> running = new ArrayList<>();
+
+    /** How a call has ended. */
+    record Ended<K, T>(K key, @Nullable T value, @Nullable Throwable failure, long tookNanos) {
+        /** Returns what the call has returned, or throws what it has thrown. */
+        T get() throws IOException {
+            return switch (failure) {
+                case null -> Objects.requireNonNull(value);
+                case IOException e -> throw e;
+                case RuntimeException e -> throw e;
+                case Error e -> throw e;
+                default -> throw new IllegalStateException(failure);
+            };
+        }
+    }
+
+    /** Decides on which thread a call runs. */
+    @FunctionalInterface
+    interface Starter {
+        Starter HERE = Runnable::run;
+
+        void start(Runnable call) throws IOException;
+    }
+
+    Attempts(HostClock clock) {
+        this.clock = clock;
+    }
+
+    void start(K key, Starter starter, StoreSet.Call<T> call) {
+        running.add(key);
+        long start = clock.nanoTime();
+        try {
+            starter.start(() -> {
+                try {
+                    T value = call.run();
+                    end(new Ended<>(key, value, null, clock.nanoTime() - start));
+                } catch (IOException | RuntimeException | Error e) {
+                    end(new Ended<>(key, null, e, 0));
+                }
+            });
+        } catch (IOException e) {
+            end(new Ended<>(key, null, e, 0));
+        }
+    }
+
+    private void end(Ended<K, T> call) {
+        lock.lock();
+        try {
+            ended.add(call);
+            changed.signal();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the calls whose results were not taken yet. */
+    List<K> running() {
+        return List.copyOf(running);
+    }
+
+    /** Waits for the next call to end. Returns null if none does in time. */
+    @Nullable
+    Ended<K, T> next(long timeoutNanos) throws InterruptedIOException {
+        lock.lock();
+        try {
+            for (long left = timeoutNanos; ended.isEmpty() && left > 0; ) {
+                left = clock.awaitNanos(lock, changed, left);
+            }
+            Ended<K, T> next = ended.poll();
+            if (next != null) {
+                running.remove(next.key);
+            }
+            return next;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while a store was asked");
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package org.scoutfs.archive.stores;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.CorruptionException;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+
+/**
+ * The catalogs of some stores, and those that they have inherited. A command uses the newest sound state, whichever
+ * store has it.
+ */
+public final class Catalogs {
+
+    private static final Comparator<CatalogState> BY_TIME =
+            Comparator.comparingLong(CatalogState::unixSeconds).thenComparing(Comparator.naturalOrder());
+
+    private final List<Named> catalogs = new ArrayList<>();
+    private final Host host;
+    private final Consumer<String> remarks;
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private final Map<Catalog, Set<CatalogState>> damagedStates = new HashMap<>();
+
+    private Errno errno = Errno.ENOENT;
+    private @Nullable Damage leastDamaged;
+
+    private boolean requiresNewest;
+    private int places;
+
+    private record Named(String store, Catalog catalog) {}
+
+    private record Candidate(Named named, CatalogState state) {}
+
+    /**
+     * A catalog with damaged states.
+     *
+     * @param sound its last sound state before the one that was asked for
+     */
+    public record Damage(String store, Catalog catalog, CatalogState sound) {}
+
+    /** What a command does with a state. */
+    @FunctionalInterface
+    public interface Use<T> {
+        /** @throws IOException if the catalog cannot be read: then it is called again with another one */
+        T with(Catalog catalog, CatalogState state) throws FsException, IOException;
+    }
+
+    public Catalogs(Host host, Consumer<String> remarks) {
+        this.host = host;
+        this.remarks = remarks;
+    }
+
+    public static Catalogs of(StoreSet stores, Consumer<String> remarks) {
+        Catalogs all = new Catalogs(stores.host(), remarks);
+        all.places = stores.missing().size();
+        stores.all().forEach(store -> all.add(store.storage()));
+        return all;
+    }
+
+    /** Adds the catalogs in the place of a store, which needs neither its mark nor its contents. */
+    public void add(ObjectStorage store) {
+        addOne(store);
+        try {
+            Inheritance.folders(store).forEach(this::addOne);
+        } catch (IOException e) {
+            failed(store.location(), e);
+        }
+    }
+
+    private void addOne(ObjectStorage storage) {
+        places++;
+        catalogs.add(new Named(
+                Storages.withoutOptions(storage.location()),
+                new Catalog(storage, host.clock(), host.random()::nextLong)));
+    }
+
+    /** Notes a place that cannot be opened. */
+    public void addFailed(String place, IOException why) {
+        places++;
+        failed(Storages.withoutOptions(place), why);
+    }
+
+    /** Makes {@link #use} fail, and not take an older state, if the store with the newest stops answering. */
+    public void requireNewest() {
+        requiresNewest = true;
+    }
+
+    /** @param at a Unix time; null for the latest state */
+    public <T> T use(@Nullable Long at, Use<T> use) throws FsException {
+        return use(at, use, _ -> true);
+    }
+
+    /** @param found false for a result that makes it try the next store. If no store has a better one, it stands */
+    public <T> T use(@Nullable Long at, Use<T> use, Predicate<T> found) throws FsException {
+        Optional<T> notFound = Optional.empty();
+        List<Candidate> left = new ArrayList<>();
+        catalogs.forEach(named -> states(named, at).forEach(state -> left.add(new Candidate(named, state))));
+        Set<Named> damaged = new LinkedHashSet<>();
+        while (!left.isEmpty()) {
+            left.sort(Comparator.comparing(Candidate::state, CatalogState.NEWEST_FIRST));
+            Candidate next = left.removeFirst();
+            try {
+                T result = use.with(next.named.catalog, next.state);
+                if (found.test(result)) {
+                    reportUse(next, left);
+                    return result;
+                }
+                notFound = Optional.of(result);
+            } catch (ObjectException | CorruptionException e) {
+                failed(next.named.store, e);
+                if (damaged.add(next.named) && !left.isEmpty() && isBehind(left.getFirst(), next)) {
+                    // The other stores may be days behind the last sound state of this one.
+                    findSound(next.named, at).ifPresent(sound -> left.add(new Candidate(next.named, sound)));
+                }
+            } catch (IOException e) {
+                failed(next.named.store, e);
+                left.removeIf(other -> other.named.equals(next.named));
+                if (requiresNewest && !left.isEmpty() && isBehind(left.getFirst(), next)) {
+                    throw new FsException(
+                            errno,
+                            String.join("; ", reasons),
+                            new Advice("that catalog is newer than the others: repeat the command when it can be read,"
+                                    + " or leave its store out to restore the state of "
+                                    + time(left.getFirst().state)));
+                }
+            }
+        }
+        if (notFound.isPresent()) {
+            reasons.forEach(remarks);
+            return notFound.get();
+        }
+        damaged.forEach(named -> findSound(named, at));
+        String why = String.join("; ", reasons);
+        Damage damage = leastDamaged;
+        if (damage == null) {
+            throw new FsException(errno, why);
+        }
+        throw new FsException(
+                errno,
+                why,
+                new Advice("the latest sound state is of %s, in %s: restore and ls use it with --store %s --at @%d"
+                        .formatted(time(damage.sound), damage.store, damage.store, damage.sound.unixSeconds())));
+    }
+
+    private static boolean isBehind(Candidate one, Candidate newer) {
+        return one.state.seq() != newer.state.seq() && CatalogState.NEWEST_FIRST.compare(one.state, newer.state) > 0;
+    }
+
+    private void reportUse(Candidate used, List<Candidate> others) {
+        if (places > 1 || !reasons.isEmpty()) {
+            reasons.forEach(remarks);
+            remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
+        }
+        for (Candidate other : others) {
+            // A state that a restore has renewed has the seq 0.
+            if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
+                remarks.accept(
+                        ("the catalog in %s has an earlier time, %s, but counts more changes. If the volume never went"
+                            + " back, a clock was wrong and that catalog is the newer one: use it with --at @%d")
+                                .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
+            }
+        }
+    }
+
+    private static String time(CatalogState state) {
+        return LocalTimes.text(state.unixSeconds());
+    }
+
+    /** Those to try. A time names all states of its second, the latest first: a merge makes a second one. */
+    private List<CatalogState> states(Named named, @Nullable Long at) {
+        try {
+            List<CatalogState> all = named.catalog.states();
+            if (all.isEmpty()) {
+                reasons.add("there is no catalog in '" + named.store + "': name a store whose agent keeps one");
+                return List.of();
+            }
+            CatalogState state = at == null ? all.getLast() : named.catalog.at(at);
+            if (state == null) {
+                reasons.add("the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME)));
+                return List.of();
+            }
+            return at == null
+                    ? List.of(state)
+                    : all.reversed().stream()
+                            .filter(other -> other.unixSeconds() == state.unixSeconds())
+                            .toList();
+        } catch (IOException e) {
+            failed(named.store, e);
+            return List.of();
+        }
+    }
+
+    private void failed(String store, Exception e) {
+        errno = e.getCause() instanceof AccessDeniedException ? Errno.EACCES : Failures.errno(e);
+        reasons.add("cannot read the catalog in " + store + ": " + Reason.of(e));
+    }
+
+    /** Verifies a catalog, and returns its latest sound state. */
+    private Optional<CatalogState> findSound(Named named, @Nullable Long at) {
+        try {
+            Set<CatalogState> damaged = Set.copyOf(named.catalog.verify(_ -> {}));
+            damagedStates.put(named.catalog, damaged);
+            CatalogState sound = named.catalog.states().stream()
+                    .filter(state -> !damaged.contains(state) && (at == null || state.unixSeconds() <= at))
+                    .max(at == null ? Comparator.naturalOrder() : BY_TIME)
+                    .orElse(null);
+            if (sound != null
+                    && !damaged.isEmpty()
+                    && (leastDamaged == null || sound.unixSeconds() > leastDamaged.sound.unixSeconds())) {
+                leastDamaged = new Damage(named.store, named.catalog, sound);
+            }
+            return Optional.ofNullable(sound);
+        } catch (IOException | FsException e) {
+            // the first failure is reported
+            return Optional.empty();
+        }
+    }
+
+    /** The states of a catalog that are known to be damaged. */
+    public Set<CatalogState> damaged(Catalog catalog) {
+        return damagedStates.getOrDefault(catalog, Set.of());
+    }
+
+    /** After {@link #use} has failed: the catalog with the latest sound state; null if there is none. */
+    public @Nullable Damage leastDamaged() {
+        return leastDamaged;
+    }
+}

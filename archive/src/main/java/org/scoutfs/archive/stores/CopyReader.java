@@ -1,0 +1,337 @@
+package org.scoutfs.archive.stores;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.PartSource;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.error.Reason;
+
+/**
+ * Reads the contents of one file from any of its copies. Each part is verified, and comes from the fastest store that
+ * has it sound. If that store does not answer within seconds, the next one is asked too, and the first answer counts.
+ * One thread at a time.
+ *
+ * <p>A read that fails throws, in this order of preference, a {@link ColdObjectException} after that copy was ordered,
+ * the failure of a store that may work later, or a {@link DamagedObjectException} with the damage of all copies.
+ */
+public final class CopyReader implements PartSource, AutoCloseable {
+    private static final int BLOCK = 4096;
+
+    private final StoreSet stores;
+    private final CopyAccess access;
+    private final BiConsumer<Copy, DamagedObjectException> damage;
+    private final @Nullable IOException absent;
+    private final List<Source> sources = new ArrayList<>();
+
+    /** The copy that was opened first. All others have to have its version and its size. */
+    private final StoredObject table;
+
+    private final long version;
+
+    /** A copy with what is open of it. A source that was abandoned belongs to the call that still runs on it. */
+    private static final class Source {
+        final Copy copy;
+
+        @Nullable
+        StoredObject object;
+
+        @Nullable
+        Arena arena;
+
+        MemorySegment buffer = MemorySegment.NULL;
+
+        /** Counts the reader, and a call that runs on it. The last of them closes it. */
+        final AtomicInteger users = new AtomicInteger(1);
+
+        Source(Copy copy) {
+            this.copy = copy;
+        }
+
+        MemorySegment buffer(long bytes) {
+            if (arena == null) {
+                arena = Arena.ofShared();
+                buffer = arena.allocate(bytes, BLOCK);
+            }
+            return buffer;
+        }
+
+        void release() {
+            if (users.decrementAndGet() == 0) {
+                try (Arena _ = arena;
+                        StoredObject _ = object) {
+                    buffer = MemorySegment.NULL;
+                } catch (IOException e) {
+                    // It was only read.
+                }
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Read<T> {
+        T from(Source source, StoredObject object) throws IOException;
+    }
+
+    /**
+     * @param copies in the order of the stores
+     * @param absent why a store that may have another copy is not open; null if there is no such store
+     * @param damage gets each copy that turns out to be damaged, also if another one is sound
+     */
+    CopyReader(
+            StoreSet stores,
+            List<Copy> copies,
+            CopyAccess access,
+            @Nullable IOException absent,
+            BiConsumer<Copy, DamagedObjectException> damage)
+            throws IOException {
+        this.stores = stores;
+        this.access = access;
+        this.absent = absent;
+        this.damage = damage;
+        copies.forEach(copy -> sources.add(new Source(copy)));
+        Map.Entry<Copy, StoredObject> first;
+        try {
+            first = fromAny(false, (source, object) -> Map.entry(source.copy, object));
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        this.table = first.getValue();
+        this.version = first.getKey().place().name().version();
+        sources.removeIf(source -> source.copy.place().name().version() != version);
+    }
+
+    /** Returns the version of the file that these contents are of. */
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public long size() {
+        return table.size();
+    }
+
+    @Override
+    public long endPart() {
+        return table.endPart();
+    }
+
+    @Override
+    public long nextStored(long part) {
+        return table.nextStored(part);
+    }
+
+    /** As {@link StoredObject#storedBytes}. */
+    public long storedBytes() {
+        return table.storedBytes();
+    }
+
+    /** As {@link StoredObject#dataBytes}. */
+    public long dataBytes() {
+        return table.dataBytes();
+    }
+
+    /** Fails as a read would if all copies are on media that are not loaded, but reads nothing. */
+    public void requireLoaded() throws IOException {
+        fromAny(false, (_, object) -> {
+            object.requireLoaded();
+            return object;
+        });
+    }
+
+    @Override
+    public MemorySegment readPart(long part, MemorySegment to) throws IOException {
+        MemorySegment read = fromAny(true, (source, object) -> {
+            if (object.size() != size()) {
+                throw new DamagedObjectException(
+                        "object " + object.where() + " has " + object.size() + " bytes, another copy " + size());
+            }
+            // A call that is abandoned must not write into the memory of the caller later.
+            return object.readPart(
+                    part, runsHere(source) ? to : source.buffer(Math.min(size(), ArchiveStore.PART_BYTES)));
+        });
+        return read.scope().equals(to.scope()) && read.address() == to.address()
+                ? read
+                : to.asSlice(0, read.byteSize()).copyFrom(read);
+    }
+
+    private boolean runsHere(Source source) {
+        return health(source).isAlone() || access.hasLoaded(source.copy.store());
+    }
+
+    private StoreHealth health(Source source) {
+        return stores.health(source.copy.store());
+    }
+
+    private <T> T fromAny(boolean measured, Read<T> read) throws IOException {
+        Map<Copy, IOException> failures = new LinkedHashMap<>();
+        Deque<Source> left = bestFirst();
+        Attempts<Source, T> attempts = new Attempts<>(stores.clock());
+        try {
+            while (startNext(left, attempts, read, failures)
+                    || !attempts.running().isEmpty()) {
+                long timeout = !left.isEmpty()
+                        ? StoreHealth.SLOW_NANOS
+                        : hasCold(failures) ? StoreHealth.HANG_NANOS : StoreSet.TIMEOUT_NANOS;
+                Attempts.Ended<Source, T> ended = attempts.next(timeout);
+                if (ended != null) {
+                    try {
+                        return succeeded(ended, measured);
+                    } catch (IOException e) {
+                        failed(ended.key(), e, failures);
+                    }
+                } else if (left.isEmpty()) {
+                    attempts.running()
+                            .forEach(source -> failed(source, health(source).timeout(timeout), failures));
+                    break;
+                } else {
+                    attempts.running().forEach(source -> health(source).slow());
+                }
+            }
+        } finally {
+            attempts.running().forEach(this::abandon);
+        }
+        throw verdict(failures);
+    }
+
+    private Deque<Source> bestFirst() {
+        Map<Source, Long> expected = new HashMap<>();
+        sources.forEach(source -> expected.put(
+                source,
+                access.hasLoaded(source.copy.store()) ? -1 : health(source).choose()));
+        return sources.stream()
+                .sorted(Comparator.comparing(expected::get))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    private static boolean hasCold(Map<Copy, IOException> failures) {
+        return failures.values().stream().anyMatch(ColdObjectException.class::isInstance);
+    }
+
+    /** Returns whether it has started a call. */
+    private <T> boolean startNext(
+            Deque<Source> left, Attempts<Source, T> attempts, Read<T> read, Map<Copy, IOException> failures) {
+        for (Source next = left.poll(); next != null; next = left.poll()) {
+            IOException down = runsHere(next) ? null : health(next).whyDown();
+            if (down != null && (!access.triesStoresThatAreDown() || hasCold(failures))) {
+                failures.put(next.copy, down);
+                continue;
+            }
+            Source source = next;
+            attempts.start(source, call -> start(source, call), () -> {
+                StoredObject object = source.object == null ? access.open(source.copy) : source.object;
+                source.object = object;
+                return read.from(source, object);
+            });
+            return true;
+        }
+        return false;
+    }
+
+    private void start(Source source, Runnable call) throws IOException {
+        if (runsHere(source)) {
+            call.run();
+            return;
+        }
+        source.users.incrementAndGet();
+        try {
+            health(source).start(() -> {
+                try {
+                    call.run();
+                } finally {
+                    source.release();
+                }
+            });
+        } catch (IOException e) {
+            source.release();
+            throw e;
+        }
+    }
+
+    private void abandon(Source source) {
+        health(source).slow();
+        sources.set(sources.indexOf(source), new Source(source.copy));
+        source.release();
+    }
+
+    private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean measured) throws IOException {
+        T value = ended.get();
+        if (measured && !access.hasLoaded(ended.key().copy.store())) {
+            health(ended.key()).answered();
+            health(ended.key()).read(ended.tookNanos());
+        }
+        return value;
+    }
+
+    private void failed(Source source, IOException why, Map<Copy, IOException> failures) {
+        failures.put(source.copy, why);
+        switch (why) {
+            case DamagedObjectException damaged -> damage.accept(source.copy, damaged);
+            case UnloadedException _, UnreadableObjectException _ ->
+                health(source).slow();
+            case ObjectException _ -> {}
+            default -> health(source).failed(why);
+        }
+    }
+
+    /** Orders a cold copy if there is one, and returns what the caller has to know. */
+    private IOException verdict(Map<Copy, IOException> failures) {
+        // A medium is loaded within minutes, while a restore takes hours. Each attempt orders the same copy.
+        List<Copy> cold = sources.stream()
+                .map(source -> source.copy)
+                .filter(copy -> failures.get(copy) instanceof ColdObjectException)
+                .sorted(Comparator.comparing(copy -> !(failures.get(copy) instanceof UnloadedException)))
+                .sorted(Comparator.comparing(copy -> !access.hasLoaded(copy.store())))
+                .toList();
+        for (Copy copy : cold) {
+            ColdObjectException object = (ColdObjectException) Objects.requireNonNull(failures.get(copy));
+            try {
+                stores.run(copy.store(), () -> access.order(copy, object));
+                return object;
+            } catch (IOException e) {
+                failures.put(copy, e);
+            }
+        }
+        List<IOException> all = new ArrayList<>(failures.values());
+        if (absent != null) {
+            all.add(absent);
+        }
+        if (all.size() == 1) {
+            return all.getFirst();
+        }
+        String text = all.stream().map(Reason::of).collect(Collectors.joining("; "));
+        if (all.stream().anyMatch(failure -> !(failure instanceof ObjectException))) {
+            return new IOException(text);
+        }
+        return all.stream()
+                .filter(failure -> !(failure instanceof DamagedObjectException))
+                .findFirst()
+                .orElseGet(() -> new DamagedObjectException(all.isEmpty() ? "no store has a copy" : text));
+    }
+
+    @Override
+    public void close() {
+        sources.forEach(Source::release);
+        sources.clear();
+    }
+}

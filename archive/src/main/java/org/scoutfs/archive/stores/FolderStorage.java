@@ -1,0 +1,81 @@
+package org.scoutfs.archive.stores;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.Storages;
+
+/** One folder of a storage, seen as a storage. It is for control data, and leaves the other storage open. */
+record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage {
+    @Override
+    public String location() {
+        return Storages.withoutOptions(all.location()) + "/" + folder.substring(0, folder.length() - 1);
+    }
+
+    @Override
+    public Upload create(String name, long expectedBytes) throws IOException {
+        return all.create(folder + name, expectedBytes);
+    }
+
+    @Override
+    public void put(String name, byte[] contents) throws IOException {
+        all.put(folder + name, contents);
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+        return all.get(folder + name);
+    }
+
+    @Override
+    public void read(String name, long position, ByteBuffer to) throws IOException {
+        all.read(folder + name, position, to);
+    }
+
+    @Override
+    public @Nullable Info info(String name) throws IOException {
+        Info info = all.info(folder + name);
+        return info == null ? null : inside(info);
+    }
+
+    private Info inside(Info info) {
+        return new Info(
+                info.name().substring(folder.length()),
+                info.bytes(),
+                info.modifiedSeconds(),
+                info.cold(),
+                info.checksum());
+    }
+
+    @Override
+    public void forEach(String prefix, Visitor visitor) throws IOException {
+        all.forEach(folder + prefix, object -> visitor.visit(inside(object)));
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+        all.delete(names.stream().map(name -> folder + name).toList());
+    }
+
+    @Override
+    public @Nullable Held tryLock(String name) throws IOException {
+        return all.tryLock(folder + name);
+    }
+
+    @Override
+    public boolean isLocked(String name) throws IOException {
+        return all.isLocked(folder + name);
+    }
+
+    @Override
+    public long removeLeftovers() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        // The other storage belongs to its store.
+    }
+}

@@ -1,0 +1,106 @@
+package org.scoutfs.archive.stores;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.libc.NameText;
+
+/**
+ * What a volume knows of one of its stores.
+ *
+ * @param place as it is written after {@code --store}, with its options and without credentials
+ * @param learned whether the volume has it from the options of an agent, and not from {@code archive store add}
+ * @param heir the id of the store that has the past of this retired store; 0 if there is none
+ * @param sinceSeconds the Unix time at which it got its state
+ */
+public record KnownStore(
+        long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
+    /** The form of a name. It has no slash, so that it cannot be taken for an absolute path. */
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
+
+    /** Where a store is in its life. */
+    public enum State {
+        /** It gets copies. */
+        ACTIVE,
+        /** It gets no more copies, and is still read. */
+        RETIRING,
+        /** Other stores have all that it had. */
+        RETIRED,
+        /** An administrator has given it up. */
+        LOST,
+        /** The volume had learned it from an agent, and an agent was then started without it. */
+        OMITTED;
+
+        /** Whether the store is opened, and its copies count. */
+        public boolean isUsable() {
+            return this == ACTIVE || this == RETIRING;
+        }
+
+        /** Whether it will never get a copy again, so that rules which name it need other stores. */
+        public boolean isEnded() {
+            return this != ACTIVE && this != OMITTED;
+        }
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public KnownStore withState(State other, long nowSeconds) {
+        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds);
+    }
+
+    public KnownStore withPlace(String other) {
+        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds);
+    }
+
+    public KnownStore withHeir(long other) {
+        return new KnownStore(id, name, place, state, learned, other, sinceSeconds);
+    }
+
+    /** Whether a text is its name, its id or its place. The options of a place do not count. */
+    public boolean isCalled(String text) {
+        return text.equals(name)
+                || text.equalsIgnoreCase(HexFormat.of().toHexDigits(id))
+                || Storages.withoutOptions(text).equals(Storages.withoutOptions(place));
+    }
+
+    /** Returns its name and its place, for messages. */
+    public String shown() {
+        return name + " (" + Storages.withoutOptions(place) + ")";
+    }
+
+    String encode() {
+        HexFormat hex = HexFormat.of();
+        return String.join(
+                " ",
+                hex.toHexDigits(id),
+                name,
+                state.word(),
+                learned ? "learned" : "added",
+                hex.toHexDigits(heir),
+                Long.toString(sinceSeconds),
+                URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1));
+    }
+
+    /** @throws IllegalArgumentException if the line is not one that {@link #encode} has made */
+    static KnownStore decode(String line) {
+        String[] words = line.split(" ", -1);
+        if (words.length < 7 || !NAME.matcher(words[1]).matches()) {
+            throw new IllegalArgumentException("the line of a store is incomplete");
+        }
+        return new KnownStore(
+                HexFormat.fromHexDigitsToLong(words[0]),
+                words[1],
+                NameText.decode(URLDecoder.decode(words[6], ISO_8859_1).getBytes(ISO_8859_1)),
+                State.valueOf(words[2].toUpperCase(Locale.ROOT)),
+                words[3].equals("learned"),
+                HexFormat.fromHexDigitsToLong(words[4]),
+                Long.parseLong(words[5]));
+    }
+}

@@ -1,0 +1,167 @@
+package org.scoutfs.archive.stores;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/** Opens the stores of a command or an agent, all at once, so that one that hangs does not keep it from the others. */
+public final class StoreOpener {
+    private final Places places;
+    private final Host host;
+    private final long timeoutNanos;
+    private final List<ArchiveStore> opened = new ArrayList<>();
+    private final Map<Long, String> placesById = new LinkedHashMap<>();
+    private final List<StoreSet.Missing> missing = new ArrayList<>();
+
+    /** Opens the store in a place. */
+    @FunctionalInterface
+    public interface Places {
+        ArchiveStore open(String place) throws IOException;
+    }
+
+    /** @param id 0 if it is not known */
+    private record Wanted(String place, long id) {}
+
+    /** @param timeoutNanos how long it waits for further stores once one is open */
+    public StoreOpener(Places places, Host host, long timeoutNanos) {
+        this.places = places;
+        this.host = host;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /**
+     * Opens stores that the user has named.
+     *
+     * @param settings tell which store was in a place that cannot be opened
+     */
+    public StoreOpener openNamed(List<String> named, ArchiveSettings settings) throws FsException, IOException {
+        open(named.stream().map(place -> new Wanted(place, 0)).toList());
+        identifyMissing(settings);
+        return this;
+    }
+
+    /** Finds out which stores were in the places that cannot be opened. */
+    public void identifyMissing(ArchiveSettings settings) {
+        missing.replaceAll(store -> {
+            KnownStore known = settings.called(store.place());
+            return known == null ? store : new StoreSet.Missing(store.place(), known.id(), store.why());
+        });
+    }
+
+    /** Opens the usable stores of the settings that were not named. */
+    public StoreOpener openKnown(ArchiveSettings settings) throws FsException, IOException {
+        open(settings.stores().stream()
+                .filter(store -> store.state().isUsable() && !placesById.containsKey(store.id()))
+                .filter(store -> missing.stream().noneMatch(other -> other.id() == store.id()))
+                .map(store -> new Wanted(store.place(), store.id()))
+                .toList());
+        return this;
+    }
+
+    /** Leaves out the stores that were retired or given up, and returns them. */
+    public List<KnownStore> dropEnded(ArchiveSettings settings) {
+        List<KnownStore> ended = settings.stores().stream()
+                .filter(store -> store.state().isEnded() && !store.state().isUsable())
+                .filter(store -> placesById.containsKey(store.id())
+                        || missing.stream().anyMatch(other -> other.id() == store.id()))
+                .toList();
+        for (KnownStore store : ended) {
+            opened.stream().filter(other -> other.id() == store.id()).forEach(ArchiveStore::close);
+            opened.removeIf(other -> other.id() == store.id());
+            missing.removeIf(other -> other.id() == store.id());
+            placesById.remove(store.id());
+        }
+        return ended;
+    }
+
+    /** Returns the places of the stores that are open, by their ids. */
+    public Map<Long, String> places() {
+        return new LinkedHashMap<>(placesById);
+    }
+
+    public List<ArchiveStore> opened() {
+        return List.copyOf(opened);
+    }
+
+    public List<StoreSet.Missing> missing() {
+        return List.copyOf(missing);
+    }
+
+    /** The set owns the stores from here on. */
+    public StoreSet toSet(ArchiveSettings settings) {
+        return new StoreSet(opened, missing, settings, host);
+    }
+
+    private void open(List<Wanted> all) throws FsException, IOException {
+        Attempts<Integer, ArchiveStore> attempts = new Attempts<>(host.clock());
+        Attempts.Starter starter = all.size() + opened.size() == 1
+                ? Attempts.Starter.HERE
+                : call -> host.threads().platform("archive-open", call);
+        for (int i = 0; i < all.size(); i++) {
+            Wanted store = all.get(i);
+            attempts.start(i, starter, () -> open(places, store.place, store.id));
+        }
+        Map<Integer, Attempts.Ended<Integer, ArchiveStore>> results = new HashMap<>();
+        long start = host.clock().nanoTime();
+        long limit = opened.isEmpty() ? StoreSet.TIMEOUT_NANOS : timeoutNanos;
+        while (results.size() < all.size()) {
+            Attempts.Ended<Integer, ArchiveStore> ended =
+                    attempts.next(start + limit - host.clock().nanoTime());
+            if (ended == null) {
+                break;
+            }
+            results.put(ended.key(), ended);
+            limit = ended.failure() == null ? Math.min(limit, host.clock().nanoTime() - start + timeoutNanos) : limit;
+        }
+        for (int i = 0; i < all.size(); i++) {
+            add(all.get(i), results.get(i));
+        }
+    }
+
+    /** @param id of the store that has to be there; 0 for any */
+    static ArchiveStore open(Places places, String place, long id) throws IOException {
+        ArchiveStore store = places.open(place);
+        if (id != 0 && store.id() != id) {
+            store.close();
+            throw new IOException(store.location() + " is another store now");
+        }
+        return store;
+    }
+
+    private void add(Wanted wanted, Attempts.@Nullable Ended<Integer, ArchiveStore> result) throws FsException {
+        try {
+            if (result == null) {
+                throw new IOException(Storages.withoutOptions(wanted.place) + " does not answer");
+            }
+            ArchiveStore store = result.get();
+            requireApart(store);
+            opened.add(store);
+            placesById.put(store.id(), wanted.place);
+        } catch (IOException e) {
+            missing.add(new StoreSet.Missing(wanted.place, wanted.id, e));
+        }
+    }
+
+    /** Two stores that use the same attribute of files would take each other's records away. */
+    private void requireApart(ArchiveStore store) throws FsException {
+        for (ArchiveStore other : opened) {
+            if (other.recordName().equals(store.recordName())) {
+                throw new FsException(
+                        Errno.EINVAL,
+                        other.id() == store.id()
+                                ? other.location() + " and " + store.location() + " are the same store"
+                                : "of several stores only one can be of version 1 or 2: make " + store.location()
+                                        + " anew with 'scoutfs archive init'");
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package org.scoutfs.archive.tape.agent;
+
+import java.util.Map;
+import org.scoutfs.archive.tape.jobs.LabelJob;
+import org.scoutfs.archive.tape.jobs.LibraryJobs;
+import org.scoutfs.archive.tape.jobs.RebuildJob;
+import org.scoutfs.archive.tape.jobs.TapeJob;
+import org.scoutfs.archive.tape.repack.CartridgeCheck;
+import org.scoutfs.archive.tape.repack.Losses;
+import org.scoutfs.archive.tape.repack.Repack;
+
+/** What commands can ask of the process with the tape drives. */
+public final class JobKinds {
+    /** By their names in requests. */
+    public static final Map<String, TapeJob> ALL = Map.ofEntries(
+            Map.entry(LabelJob.KIND, LabelJob::run),
+            Map.entry(RebuildJob.KIND, RebuildJob::run),
+            Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
+            Map.entry(Repack.KIND, Repack::run),
+            Map.entry(Losses.LOSE, Losses::lose),
+            Map.entry(Losses.UNDO, Losses::undo),
+            Map.entry(LibraryJobs.IMPORT, LibraryJobs::takeIn),
+            Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
+            Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));
+
+    private JobKinds() {}
+}

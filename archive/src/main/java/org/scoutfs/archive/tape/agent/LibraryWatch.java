@@ -1,0 +1,106 @@
+package org.scoutfs.archive.tape.agent;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.TapeAlert;
+import org.scoutfs.tape.library.Library;
+import org.scoutfs.tape.library.LibraryState;
+
+/** Makes the {@link LibraryReport} of one store. It asks no device. One thread at a time. */
+final class LibraryWatch {
+    /** The records of a store without cartridges would be listed for each report. */
+    private static final long LISTING_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final CartridgeRecords records;
+    private final HostClock clock;
+    private long nextListingNanos;
+
+    LibraryWatch(ArchiveStore store, HostClock clock) {
+        this.records = TapeStores.data(store).cartridges();
+        this.clock = clock;
+        this.nextListingNanos = clock.nanoTime();
+    }
+
+    /** Null while the library is not known. */
+    @Nullable
+    LibraryReport report(Library library, LibraryReport.Queues queues) throws IOException {
+        LibraryState state = library.state();
+        if (state.drives().isEmpty()
+                && state.barcodes().isEmpty()
+                && state.problem().isEmpty()) {
+            return null;
+        }
+        List<CartridgeRecord> all = cartridges();
+        Set<String> own = all.stream().map(CartridgeRecord::barcode).collect(Collectors.toSet());
+        Set<String> present = Set.copyOf(state.barcodes());
+        Set<String> suspect = records.damaged();
+        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.SUSPECT));
+        long free = all.stream()
+                .filter(record -> record.isEmpty() && record.state() == CartridgeRecord.State.OPEN)
+                .filter(record -> present.contains(record.barcode())
+                        || !library.hasRobot()
+                        || !state.problem().isEmpty())
+                .count();
+        return new LibraryReport(
+                state.problem(),
+                state.drives().stream().map(LibraryWatch::drive).toList(),
+                flags(state.alerts()),
+                state.loads(),
+                new LibraryReport.Stock(
+                        state.barcodes(),
+                        state.inMailSlots(),
+                        state.wanted().stream()
+                                .filter(barcode ->
+                                        own.contains(barcode) && !state.stuck().contains(barcode))
+                                .toList(),
+                        state.stuck(),
+                        state.leftOut()),
+                new LibraryReport.Counts(
+                        all.size(),
+                        free,
+                        List.copyOf(suspect),
+                        CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
+                        CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN),
+                        all.stream().mapToLong(CartridgeRecord::errors).sum(),
+                        all.stream().mapToLong(CartridgeRecord::bytes).sum()),
+                queues);
+    }
+
+    private List<CartridgeRecord> cartridges() throws IOException {
+        if (records.knowsNone() && clock.nanoTime() - nextListingNanos < 0) {
+            return List.of();
+        }
+        List<CartridgeRecord> all = records.all();
+        nextListingNanos = clock.nanoTime() + (all.isEmpty() ? LISTING_NANOS : 0);
+        return all;
+    }
+
+    private static LibraryReport.Drive drive(LibraryState.DriveState drive) {
+        return new LibraryReport.Drive(
+                drive.serial(),
+                drive.device(),
+                drive.use().name().toLowerCase(Locale.ROOT),
+                drive.cartridge(),
+                drive.why(),
+                drive.errors(),
+                drive.needsCleaning(),
+                flags(drive.alerts()));
+    }
+
+    private static List<LibraryReport.Flag> flags(List<TapeAlert> alerts) {
+        return alerts.stream()
+                .map(alert -> new LibraryReport.Flag(alert.flag(), alert.text()))
+                .toList();
+    }
+}

@@ -1,0 +1,357 @@
+package org.scoutfs.archive.tape.agent;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.agent.Devices;
+import org.scoutfs.archive.agent.SessionThreads;
+import org.scoutfs.archive.agent.StateListener;
+import org.scoutfs.archive.copy.FileResults;
+import org.scoutfs.archive.copy.StoreWriter;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.RecallLane;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.Fetcher;
+import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.jobs.JobRunner;
+import org.scoutfs.archive.tape.jobs.JobSite;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.recall.TapeOrder;
+import org.scoutfs.archive.tape.recall.TapeRecalls;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.tape.write.TapeCatalog;
+import org.scoutfs.archive.tape.write.TapeCopies;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.tape.library.Library;
+
+/**
+ * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store,
+ * {@code archive-jobs} serves its commands, and {@code archive-recalls} has cartridges read. The devices are open only
+ * while this agent is the one to use them.
+ */
+public final class TapeWork implements Devices {
+    private static final long POLL_MS = 1000;
+
+    private final Staging staging;
+    private final List<ArchiveStore> stores;
+    private final Host host;
+    private final Libraries libraries;
+    private final SessionThreads threads;
+    private final AgentLog log;
+    private final long pollMs;
+    private final TapeOrder order;
+    private final TapeRecalls recalls;
+    private final List<Writer> writers = new ArrayList<>();
+    private final boolean hasDrives;
+    private final boolean once;
+
+    /** The writers whose threads are in a turn. */
+    private final Set<Writer> turning = ConcurrentHashMap.newKeySet();
+
+    /** How often recalls were polled, and found nothing that goes on by itself. */
+    private final AtomicLong idlePolls = new AtomicLong();
+
+    private record Writer(
+            ArchiveStore store, BooleanSupplier held, TapeCopies copies, JobRunner jobs, LibraryWatch watch) {
+        boolean isHeld() {
+            return held.getAsBoolean();
+        }
+    }
+
+    private TapeWork(Staging staging, TapeAccess access, AgentOptions options, SessionThreads threads)
+            throws IOException {
+        this.staging = staging;
+        this.stores = staging.stores().all();
+        this.host = staging.stores().host();
+        this.log = staging.log();
+        this.libraries = new Libraries(stores, access, host, log::info);
+        this.threads = threads;
+        this.pollMs = Math.min(POLL_MS, 10 * options.pollMs());
+        this.once = options.once();
+        this.hasDrives = stores.stream().anyMatch(libraries::has);
+        this.order = new TapeOrder(staging.clock(), libraries::has);
+        this.recalls = new TapeRecalls(
+                staging, order, libraries, (name, visit) -> threads.start(name, visit::run), this::isHeld);
+    }
+
+    /** Returns what gives an agent the drives of a host. */
+    public static Devices.Factory of(TapeAccess access) {
+        return new Devices.Factory() {
+            @Override
+            public Devices open(Staging staging, AgentOptions options, SessionThreads threads) throws IOException {
+                return staging.stores().all().stream().anyMatch(TapeStores::is)
+                        ? new TapeWork(staging, access, options, threads)
+                        : Devices.NONE;
+            }
+
+            @Override
+            public void check(ArchiveStore store) throws IOException {
+                if (TapeStores.is(store)) {
+                    TapeSettings _ = TapeStores.data(store).settings();
+                }
+            }
+        };
+    }
+
+    @Override
+    public boolean areElsewhere(List<ArchiveStore> targets) throws FsException {
+        for (ArchiveStore store : targets) {
+            String other = libraries.otherHost(store);
+            if (other != null) {
+                String where = "the tape drives of " + store.location() + " are on the host " + other + ", not on "
+                        + libraries.hostName();
+                if (once || targets.stream().anyMatch(libraries::has)) {
+                    throw new FsException(
+                            Errno.EINVAL,
+                            where + ": one host archives into all tape stores; 'scoutfs tape attach' moves a store");
+                }
+                log.info(where + ": this agent only stages, and asks the agent there for what is on tape");
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean has(ArchiveStore store) {
+        return libraries.has(store);
+    }
+
+    @Override
+    public boolean areShared(ArchiveStore one, ArchiveStore other) {
+        return libraries.areShared(one, other);
+    }
+
+    @Override
+    public RecallLane lane() {
+        return order;
+    }
+
+    @Override
+    public StoreWriter writer(ArchiveStore store, FileResults files, ExecutorService copies, BooleanSupplier held) {
+        JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, log::info);
+        writers.add(new Writer(
+                store,
+                held,
+                new TapeCopies(store, staging, files, copies, libraries, once, host),
+                new JobRunner(site, store, () -> threads.isEnding() || !held.getAsBoolean()),
+                new LibraryWatch(store, host.clock())));
+        return writers.getLast().copies;
+    }
+
+    private @Nullable Writer writerOf(ArchiveStore store) {
+        return writers.stream()
+                .filter(writer -> writer.store.id() == store.id())
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public StateListener states(ArchiveStore store) {
+        Writer writer = writerOf(store);
+        return writer == null ? StateListener.NONE : writer.copies.catalog();
+    }
+
+    private boolean isHeld(ArchiveStore store) {
+        Writer writer = writerOf(store);
+        return writer != null && writer.isHeld();
+    }
+
+    @Override
+    public void start() {
+        for (Writer writer : writers) {
+            AtomicReference<@Nullable Library> opened = new AtomicReference<>();
+            threads.loop("archive-tape", "cannot write to tape, will try again", () -> write(writer, opened));
+            if (!once) {
+                threads.loop("archive-jobs", "cannot poll for tape jobs, will try again", () -> {
+                    writer.jobs.poll();
+                    return pollMs;
+                });
+                threads.start("archive-jobs-end", () -> awaitJobs(writer));
+                Fetcher fetcher = new Fetcher(
+                        writer.store, libraries, staging.clock(), () -> threads.isEnding() || !writer.isHeld());
+                threads.loop("archive-fetch", "cannot fetch earlier files from tape, will try again", () -> {
+                    if (writer.isHeld()) {
+                        fetcher.poll();
+                    }
+                    return fetcher.pauseMs();
+                });
+            }
+        }
+        if (hasDrives) {
+            threads.loop("archive-recalls", "cannot stage from tape, will try again", this::recall);
+        }
+    }
+
+    /** Returns nothing unless this agent serves the drives of the store. */
+    @Override
+    public String status(ArchiveStore store) throws IOException {
+        Writer writer = writerOf(store);
+        if (writer == null || !writer.isHeld() || once || threads.isEnding()) {
+            return "";
+        }
+        LibraryReport report = writer.watch.report(libraries.of(store), writer.copies.queues(order.size(store)));
+        return report == null ? "" : report.lines();
+    }
+
+    /**
+     * An idle agent is to know of failed devices, too. Once they were asked for, the library polls them itself.
+     *
+     * @param opened what this has returned before
+     */
+    private @Nullable Library openDevices(ArchiveStore store, @Nullable Library opened) {
+        Library library = opened;
+        try {
+            library = libraries.of(store);
+            if (!library.equals(opened)) {
+                reloadDrained(store);
+                int _ = library.drives();
+            }
+        } catch (IOException e) {
+            // The library reports it.
+        }
+        return library;
+    }
+
+    private void reloadDrained(ArchiveStore store) {
+        try {
+            libraries.reload(store);
+        } catch (IOException e) {
+            log.problem(Reason.of(e));
+        }
+    }
+
+    private long write(Writer writer, AtomicReference<@Nullable Library> opened) {
+        turning.add(writer);
+        try {
+            opened.set(!once && writer.isHeld() ? openDevices(writer.store, opened.get()) : null);
+            writer.copies.turn(() -> threads.isEnding() || !writer.isHeld());
+            return pollMs;
+        } finally {
+            turning.remove(writer);
+        }
+    }
+
+    /** The session waits for this thread, and so for the last reports of the jobs. */
+    private void awaitJobs(Writer writer) throws InterruptedException {
+        threads.pause(Long.MAX_VALUE);
+        while (!writer.jobs.isIdle()) {
+            staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
+        }
+    }
+
+    private long recall() throws FsException, IOException {
+        boolean busy = false;
+        try {
+            busy = recalls.poll();
+            // A file that waits for a cartridge leaves the order now and then, and comes again. A library that was
+            // closed meanwhile would never get to eject for the operator.
+            if (order.size() == 0
+                    && !busy
+                    && writers.stream().noneMatch(this::mayWrite)
+                    && !libraries.wantCartridge()) {
+                libraries.release();
+            }
+            return pollMs;
+        } finally {
+            if (!busy) {
+                idlePolls.incrementAndGet();
+                threads.wake();
+            }
+        }
+    }
+
+    private boolean mayWrite(Writer writer) {
+        return writer.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle();
+    }
+
+    @Override
+    public boolean awaitRecalls() throws InterruptedException {
+        // The poll that is under way may have begun before the last file came.
+        long polls = idlePolls.get() + 2;
+        if (hasDrives) {
+            threads.pause(Long.MAX_VALUE, () -> idlePolls.get() >= polls);
+        }
+        return recalls.isComplete();
+    }
+
+    @Override
+    public boolean hasRecalls() {
+        return order.size() > 0;
+    }
+
+    @Override
+    public boolean awaitCatalogs() throws InterruptedException {
+        writers.forEach(writer -> writer.copies.catalog().hurry());
+        boolean all = true;
+        for (Writer writer : writers) {
+            TapeCatalog catalog = writer.copies.catalog();
+            try {
+                while (!catalog.isCurrent() && catalog.unreadable() == null && writer.isHeld() && !threads.isEnding()) {
+                    writer.copies.requireProgress();
+                    threads.pause(pollMs);
+                }
+            } catch (IOException e) {
+                log.problem("the latest state is not on tape: " + Reason.of(e));
+            }
+            all &= catalog.isCurrent();
+        }
+        return all;
+    }
+
+    /** A drive cannot be interrupted, so each store gets a thread that may be left behind. */
+    @Override
+    public void saveCatalogs(BooleanSupplier late) throws InterruptedException {
+        AtomicInteger running = new AtomicInteger();
+        for (Writer writer : writers) {
+            if (writer.isHeld()
+                    && !turning.contains(writer)
+                    && !writer.copies.catalog().isCurrent()) {
+                writer.copies.catalog().hurry();
+                running.incrementAndGet();
+                threads.start("archive-tape", () -> {
+                    try {
+                        writer.copies.turnOfCatalog(late);
+                    } finally {
+                        running.decrementAndGet();
+                    }
+                });
+            }
+        }
+        while (running.get() > 0 && !late.getAsBoolean()) {
+            staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
+        }
+        for (Writer writer : writers) {
+            if (writer.isHeld() && !writer.copies.catalog().isCurrent()) {
+                log.info("the tapes of " + writer.store.location()
+                        + " lack the latest state of the catalog; the next agent writes it");
+            }
+        }
+    }
+
+    @Override
+    public boolean isWriting() {
+        return writers.stream().anyMatch(writer -> writer.copies.isWriting());
+    }
+
+    @Override
+    public void close() {
+        libraries.close();
+    }
+}

@@ -1,0 +1,48 @@
+package org.scoutfs.archive.tape.kind;
+
+import java.io.IOException;
+import java.util.List;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.prune.Sweeper;
+import org.scoutfs.archive.status.Outlook;
+import org.scoutfs.archive.status.Plan;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Layout;
+import org.scoutfs.archive.store.LayoutKind;
+import org.scoutfs.archive.tape.layout.TapeLayout;
+import org.scoutfs.error.FsException;
+
+/** The stores whose contents are on cartridges. */
+public final class TapeKind implements LayoutKind, Sweeper, Outlook {
+    private static final int VERSION = 5;
+
+    @Override
+    public int version() {
+        return VERSION;
+    }
+
+    @Override
+    public Layout open(ObjectStorage control, long storeId) {
+        return new TapeLayout(control, storeId);
+    }
+
+    @Override
+    public void sweep(Sweeper.Job job) throws FsException, IOException {
+        try (TapeSweep tapes = new TapeSweep(job)) {
+            tapes.run();
+        }
+    }
+
+    @Override
+    public String remark(ArchiveStore store, Prune.Result result, PruneOptions options) {
+        return result.bytes() > 0 ? "the bytes stay on the cartridges until 'scoutfs tape repack' leaves them out" : "";
+    }
+
+    @Override
+    public Plan adjust(Plan plain, FileStatus file, List<ArchiveStore> stores, long nowSeconds) throws IOException {
+        return new TapeOutlook(file, plain, nowSeconds).adjust(stores);
+    }
+}

@@ -1,0 +1,213 @@
+package org.scoutfs.archive.tape.layout;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.FileVersion;
+import org.scoutfs.archive.store.Layout;
+import org.scoutfs.archive.store.MediumState;
+import org.scoutfs.archive.store.ObjectBytes;
+import org.scoutfs.archive.store.ObjectWriter;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.cartridge.Address;
+
+/** The objects of a store of version 5, which are on cartridges. Their tables need no drive. All threads. */
+public final class TapeLayout implements Layout {
+    private final ObjectStorage storage;
+    private final TapeData data;
+    private final String location;
+    private final long storeId;
+
+    private record Copy(List<TapePiece> pieces, TapeObject object) {}
+
+    public TapeLayout(ObjectStorage storage, long storeId) {
+        this.storage = storage;
+        this.data = new TapeData(storage, storeId);
+        this.location = storage.location();
+        this.storeId = storeId;
+    }
+
+    TapeData data() {
+        return data;
+    }
+
+    @Override
+    public boolean needsDrives() {
+        return true;
+    }
+
+    @Override
+    public String hostWithDrives() throws IOException {
+        return data.settings().host();
+    }
+
+    /** What this process remembers does not count: another host may have changed the state. */
+    @Override
+    public MediumState mediumState(Place place) throws IOException {
+        Address origin = TapeObject.origin(place);
+        return switch (origin == null ? CartridgeRecord.State.OPEN : new TapeData(storage, storeId).stateOf(origin)) {
+            case OPEN, FULL -> MediumState.TRUSTED;
+            case SUSPECT -> MediumState.SUSPECT;
+            case UNSEEN -> MediumState.UNSEEN;
+            case LOST -> MediumState.LOST;
+        };
+    }
+
+    @Override
+    public String unreadMedia(long maxAgeSeconds, long nowSeconds) throws IOException {
+        return UnreadCartridges.problem(data, maxAgeSeconds, nowSeconds);
+    }
+
+    @Override
+    public ObjectBytes openEarlier(Place place) throws IOException {
+        Address origin = TapeObject.origin(place);
+        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin));
+    }
+
+    @Override
+    public void loadEarlier(Place place) throws IOException {
+        if (!storage.isLocked(ArchiveStore.LOCK)) {
+            throw new RejectedObjectException("it is on tape, and no agent of " + location + " runs: start it on "
+                    + ShownText.of(hostWithDrives()) + ", which has the drives");
+        }
+        FetchedCopies.order(storage, Objects.requireNonNull(TapeObject.origin(place)));
+    }
+
+    @Override
+    public void forget() {
+        data.forget();
+    }
+
+    @Override
+    public String recordName() {
+        return ArchiveStore.RECORD + "." + data.store();
+    }
+
+    @Override
+    public ObjectWriter write(FileVersion file) throws IOException {
+        throw new RejectedObjectException(location
+                + " is a tape store, which only its agent writes; 'scoutfs tape repack' replaces damaged copies");
+    }
+
+    private Copy find(Place place) throws IOException {
+        Address origin = TapeObject.origin(place);
+        if (origin == null) {
+            throw new DamagedObjectException(
+                    "the record of object " + place.name() + " names no cartridge of " + location);
+        }
+        List<TapePiece> pieces = data.pieces(origin);
+        if (pieces.isEmpty()) {
+            data.forget();
+            pieces = data.pieces(origin);
+        }
+        if (pieces.isEmpty()) {
+            requireAllSeen(place);
+            throw new DamagedObjectException("object " + where(place) + " is missing: a cartridge with it is lost, or"
+                    + " the store lacks its index, which 'scoutfs tape verify' reads from the cartridge");
+        }
+        TapeObject object =
+                new TapeObject(pieces.stream().map(TapePiece::member).toList());
+        if (!object.name().equals(place.name())) {
+            throw new DamagedObjectException("object " + where(place) + " has other contents than its record names");
+        }
+        return new Copy(pieces, object);
+    }
+
+    /** Until then no copy counts as damaged. */
+    private void requireAllSeen(Place place) throws IOException {
+        List<String> unseen = data.cartridges().all().stream()
+                .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
+                .map(CartridgeRecord::barcode)
+                .limit(10)
+                .toList();
+        if (!unseen.isEmpty()) {
+            throw new UnreadableObjectException(
+                    where(place),
+                    new IOException("it may be on a cartridge that the rebuild has not seen, such as "
+                            + String.join(" ", unseen) + ": insert it and run 'scoutfs tape rebuild'"));
+        }
+    }
+
+    private String where(Place place) {
+        return location + "/" + place.in();
+    }
+
+    @Override
+    public ObjectBytes open(Place place) throws IOException {
+        return open(place, TapeReader.NONE);
+    }
+
+    ObjectBytes open(Place place, TapeReader reader) throws IOException {
+        Copy copy = find(place);
+        return new ObjectBytes() {
+            @Override
+            public String where() {
+                return TapeLayout.this.where(place);
+            }
+
+            @Override
+            public long size() {
+                return copy.object.bytes();
+            }
+
+            @Override
+            public boolean read(ByteBuffer to, long position) throws IOException {
+                return copy.object.read(
+                        to,
+                        position,
+                        (piece, part, buffer) -> reader.read(storeId, place, copy.pieces.get(piece), part, buffer));
+            }
+
+            @Override
+            public void requireLoaded() throws IOException {
+                reader.requireLoaded(storeId, place, copy.pieces.getFirst());
+            }
+
+            @Override
+            public void close() {
+                // the reader is the caller's
+            }
+        };
+    }
+
+    /** The index that has the first piece. */
+    @Override
+    public ObjectStorage.Info inspect(Place place) throws IOException {
+        Copy copy = find(place);
+        String index = TapeData.ARCHIVES + copy.pieces.getFirst().address().archive();
+        return new ObjectStorage.Info(index, copy.object.bytes(), 0, true, "");
+    }
+
+    @Override
+    public void requireTrusted(Place place) throws IOException {
+        for (TapePiece piece : find(place).pieces) {
+            CartridgeRecord cartridge = data.cartridgeOf(piece.address());
+            if (cartridge == null || !cartridge.isTrusted()) {
+                boolean unseen = cartridge != null && cartridge.state() == CartridgeRecord.State.UNSEEN;
+                throw new RejectedObjectException(
+                        "its copy is on the cartridge " + piece.address().barcode()
+                                + (unseen
+                                        ? ", which the rebuild has not read to its end: run 'scoutfs tape rebuild'"
+                                        : ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs tape"
+                                                + " repack'"));
+            }
+        }
+    }
+
+    @Override
+    public @Nullable Place search(long ino, long version) {
+        return null;
+    }
+}

@@ -1,0 +1,83 @@
+package org.scoutfs.archive.tape.layout;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.ObjectTable;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/**
+ * A copy on tape, seen as an object: its stored parts one behind the other, then a table that is made of the sums in
+ * the indexes. So records, checksums and staging are those of any store.
+ */
+public final class TapeObject {
+    private final List<Member> members;
+    private final ObjectTable table;
+    private final long contentBytes;
+
+    /** @param members all pieces, in order */
+    public TapeObject(List<Member> members) {
+        this.members = List.copyOf(members);
+        this.contentBytes = members.stream().mapToLong(Member::storedBytes).sum();
+        SourceFile file = members.getFirst().file();
+        SequencedMap<Long, String> sums = new LinkedHashMap<>();
+        members.forEach(member -> member.parts().forEach(part -> sums.put(part.number(), part.sha256())));
+        this.table = new ObjectTable(file.inode(), file.dataVersion(), file.sizeBytes(), contentBytes, sums);
+    }
+
+    /** For the record of the file. It stays true when the pieces are moved. */
+    public Place place(Address origin) {
+        return new Place(name(), new Place.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), contentBytes));
+    }
+
+    /** Where the first piece of a copy was first written; null if it is not on tape. */
+    public static @Nullable Address origin(Place place) {
+        Place.Part part = place.in();
+        return part == null || !part.object().startsWith(TapeData.ARCHIVES)
+                ? null
+                : Address.parse(part.object().substring(TapeData.ARCHIVES.length()) + "@" + part.offset());
+    }
+
+    ObjectName name() {
+        return table.name();
+    }
+
+    long bytes() {
+        return contentBytes + table.length();
+    }
+
+    /** Reads a whole part. */
+    @FunctionalInterface
+    interface Parts {
+        void read(int piece, Member.Part part, MemorySegment to) throws IOException;
+    }
+
+    /** As {@link ObjectBytes#read}, of the table or of one whole part. */
+    boolean read(ByteBuffer to, long position, Parts parts) throws IOException {
+        if (position < 0 || position + to.remaining() > bytes()) {
+            return false;
+        }
+        if (position >= contentBytes) {
+            table.read(to, (int) (position - contentBytes));
+            return true;
+        }
+        int piece = 0;
+        long part = position / ArchiveStore.PART_BYTES;
+        for (; part >= members.get(piece).parts().size(); piece++) {
+            part -= members.get(piece).parts().size();
+        }
+        parts.read(piece, members.get(piece).parts().get((int) part), MemorySegment.ofBuffer(to));
+        to.position(to.limit());
+        return true;
+    }
+}

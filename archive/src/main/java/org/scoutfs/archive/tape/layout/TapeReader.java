@@ -1,0 +1,36 @@
+package org.scoutfs.archive.tape.layout;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.tape.cartridge.Member;
+
+/** Reads the contents of tape stores. */
+public interface TapeReader {
+    /** Has no cartridge. */
+    TapeReader NONE = new TapeReader() {
+        @Override
+        public void read(long store, Place place, TapePiece piece, Member.Part part, MemorySegment to)
+                throws IOException {
+            requireLoaded(store, place, piece);
+        }
+
+        @Override
+        public void requireLoaded(long store, Place place, TapePiece piece) throws IOException {
+            throw new OnTapeException(store, place, piece.address());
+        }
+    };
+
+    /**
+     * Fills a buffer with one part of a piece.
+     *
+     * @param store its id
+     * @throws OnTapeException if the piece is on another cartridge
+     * @throws DamagedObjectException if the cartridge does not have these bytes
+     */
+    void read(long store, Place place, TapePiece piece, Member.Part part, MemorySegment to) throws IOException;
+
+    /** @throws OnTapeException if it is known without a read that a piece cannot be had */
+    default void requireLoaded(long store, Place place, TapePiece piece) throws IOException {}
+}

@@ -1,0 +1,298 @@
+package org.scoutfs.archive.tape.recall;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.stage.OfflineFile;
+import org.scoutfs.archive.stage.RecallResult;
+import org.scoutfs.archive.stage.Recaller;
+import org.scoutfs.archive.stage.Recaller.Piece;
+import org.scoutfs.archive.stage.RequestMarks;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.layout.OnTapeException;
+import org.scoutfs.archive.tape.layout.TapeReader;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.recall.TapeOrder.Entry;
+import org.scoutfs.archive.tape.recall.TapeOrder.Spot;
+import org.scoutfs.archive.tape.recall.TapeOrder.Stop;
+import org.scoutfs.archive.tape.recall.TapeOrder.Tape;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.FailureMark;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.library.Mount;
+
+/** Stages all that waits on one cartridge, in the order of the tape. One thread. */
+final class TapeVisit implements TapeReader, CopyAccess {
+    /** Between two checks whether requests are still there and others wait; and for ending requests together. */
+    private static final int RUN_FILES = 256;
+
+    private static final long RUN_BYTES = 16 << 20;
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final TapeRecalls recalls;
+    private final TapeOrder order;
+    private final Tape tape;
+    private final boolean marks;
+    private final Staging staging;
+    private final Recaller stage;
+    private final Deque<Stop> stops;
+    private final List<Entry> ended = new ArrayList<>();
+    private final Map<Long, FailureMark> failures = new LinkedHashMap<>();
+    private long beganNanos;
+    private long checkedNanos;
+    private long endedNanos;
+    private boolean givesWay;
+    private @Nullable CartridgeReader reader;
+    private @Nullable Entry current;
+
+    /** @param marks whether damage is noted in the store */
+    TapeVisit(TapeRecalls recalls, Tape tape, boolean marks, List<Stop> stops) {
+        this.recalls = recalls;
+        this.order = recalls.order;
+        this.tape = tape;
+        this.marks = marks;
+        this.staging = new Staging(recalls.staging, this);
+        this.stage = new Recaller(staging);
+        this.stops = new ArrayDeque<>(stops);
+    }
+
+    /** @throws IOException if the cartridge cannot be loaded, or the drive fails */
+    void run() throws IOException, FsException {
+        try {
+            CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
+            if (record == null) {
+                stops.forEach(stop -> ended.add(stop.entry()));
+                stops.clear();
+                return;
+            }
+            try (Mount mount = recalls.libraries
+                    .of(tape.store())
+                    .mount(tape.barcode(), staging.context().stop())) {
+                reader = new CartridgeReader(tape.store(), mount, record.label(), marks);
+                beganNanos = staging.clock().nanoTime();
+                checkedNanos = beganNanos;
+                AtomicInteger reading =
+                        recalls.reading(recalls.libraries.settings(tape.store()).library());
+                reading.incrementAndGet();
+                try {
+                    stageAll(mount);
+                } finally {
+                    reading.decrementAndGet();
+                }
+            }
+        } finally {
+            stops.forEach(stop -> order.putBack(stop.entry(), 0));
+            endRequests();
+        }
+    }
+
+    private void stageAll(Mount mount) throws IOException, FsException {
+        addNewcomers();
+        while (!stops.isEmpty() && !givesWay(mount)) {
+            List<Stop> run = nextRun();
+            Set<Long> requested = TapeRecalls.requested(
+                    indexes(), run.stream().map(Stop::entry).toList());
+            Set<Long> staged = stageSmall(run, requested);
+            for (Stop stop : run) {
+                long ino = stop.entry().file.ino();
+                if (staged.contains(ino) || !requested.contains(ino)) {
+                    ended.add(stops.remove().entry());
+                } else if (!stage(stop, mount)) {
+                    return;
+                }
+            }
+            if (staging.clock().nanoTime() - endedNanos >= TimeUnit.SECONDS.toNanos(1)) {
+                endRequests();
+            }
+            if (stops.isEmpty() && staging.clock().nanoTime() - beganNanos < TapeOrder.TURN_NANOS) {
+                addNewcomers();
+            }
+        }
+    }
+
+    private void addNewcomers() throws IOException, FsException {
+        List<Stop> all = new ArrayList<>(stops);
+        all.addAll(order.more(tape, recalls.reach(), staging.roomBytes()));
+        all.sort(Comparator.comparing(stop -> stop.spot().address()));
+        stops.clear();
+        stops.addAll(all);
+    }
+
+    /** The next file, and its small neighbours in the same archive. */
+    private List<Stop> nextRun() {
+        List<Stop> run = new ArrayList<>();
+        long bytes = 0;
+        for (Stop stop : stops) {
+            boolean joins = stop.entry().file.simple()
+                    && stop.spot().address().fileNumber()
+                            == stops.getFirst().spot().address().fileNumber();
+            if (!run.isEmpty() && (!joins || run.size() == RUN_FILES || bytes >= RUN_BYTES)) {
+                break;
+            }
+            run.add(stop);
+            bytes += stop.entry().file.bytes();
+        }
+        return run;
+    }
+
+    /** @return those that are online now; the others are for a job, which says what is wrong */
+    private Set<Long> stageSmall(List<Stop> run, Set<Long> requested) throws FsException {
+        List<OfflineFile> files = new ArrayList<>();
+        Map<Long, SmallObjects.Contents> read = new HashMap<>();
+        for (Stop stop : run) {
+            OfflineFile file = stop.entry().file;
+            Place place = file.placeIn(tape.store());
+            if (!file.simple() || place == null || !requested.contains(file.ino())) {
+                continue;
+            }
+            current = stop.entry();
+            try (StoredObject object = open(new Copy(tape.store(), place))) {
+                byte[] bytes = new byte[(int) object.size()];
+                object.readPart(0, MemorySegment.ofArray(bytes));
+                read.put(file.ino(), new SmallObjects.Contents(place, bytes));
+                files.add(file);
+            } catch (IOException e) {
+                // the job meets it again
+            }
+        }
+        Set<Long> staged = new HashSet<>(read.keySet());
+        staging.small().stage(files, read).forEach(left -> staged.remove(left.ino()));
+        return staged;
+    }
+
+    /** Does the first of the stops. @return false if the visit is over */
+    private boolean stage(Stop stop, Mount mount) throws IOException, FsException {
+        Entry entry = stop.entry();
+        current = entry;
+        Piece piece = stage.whole(entry.file);
+        RecallResult result = stage.slice(piece);
+        for (; result == null; result = stage.slice(piece)) {
+            if (givesWay(mount)) {
+                return false;
+            }
+        }
+        IOException failure = Objects.requireNonNull(reader).failure();
+        if (failure != null && !(result instanceof RecallResult.Staged || result instanceof RecallResult.Changed)) {
+            throw failure;
+        }
+        stops.remove();
+        switch (result) {
+            case RecallResult.Staged _, RecallResult.Changed _ -> ended.add(entry);
+            case RecallResult.Failed failed -> {
+                stage.reportFailed(entry.file.ino(), failed);
+                failures.put(entry.file.ino(), failed.mark());
+                ended.add(entry);
+            }
+            case RecallResult.Unloaded(UnloadedException next) -> goOn(stop, (OnTapeException) next);
+            case RecallResult.Cold _, RecallResult.InLane _ -> order.putBack(entry, RETRY_NANOS);
+            case RecallResult.Later later -> {
+                order.putBack(entry, RETRY_NANOS);
+                if (later.problem() != null) {
+                    staging.log().count(AgentCount.STAGES_PUT_OFF, 1);
+                    staging.log()
+                            .problem("staging of " + staging.volume().name(entry.file.ino()) + " is put off: "
+                                    + later.problem());
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return true;
+    }
+
+    private void goOn(Stop stop, OnTapeException next) {
+        for (ArchiveStore store : staging.stores().all()) {
+            if (store.id() == next.store() && recalls.libraries.has(store)) {
+                order.move(stop, new Spot(store, next.address()));
+                return;
+            }
+        }
+        order.putBack(stop.entry(), RETRY_NANOS);
+    }
+
+    /**
+     * To a program that waits for another cartridge, and to the writer. Never to requests: they would load it twice.
+     */
+    private boolean givesWay(Mount mount) throws IOException, FsException {
+        long now = staging.clock().nanoTime();
+        if (now - checkedNanos >= CHECK_NANOS && now - beganNanos >= TapeOrder.TURN_NANOS) {
+            checkedNanos = now;
+            givesWay |= mount.othersWaitNanos() >= TapeOrder.TURN_NANOS
+                    || order.programWaitNanos(recalls.reach(), staging.roomBytes()) >= TapeOrder.TURN_NANOS;
+        }
+        return givesWay || staging.context().isStopped();
+    }
+
+    /** A file whose request stays comes again from the volume's queue. */
+    private void endRequests() throws FsException {
+        endedNanos = staging.clock().nanoTime();
+        try {
+            List<Long> inos = ended.stream().map(entry -> entry.file.ino()).toList();
+            new RequestMarks(staging.volume(), indexes()).end(inos, failures);
+            recalls.failed.addAndGet(failures.size());
+        } finally {
+            ended.forEach(order::remove);
+            ended.clear();
+            failures.clear();
+        }
+    }
+
+    private VolumeIndexes indexes() throws FsException {
+        return Objects.requireNonNull(staging.indexes(), "requests are in an index");
+    }
+
+    @Override
+    public boolean hasLoaded(ArchiveStore store) {
+        return store.id() == tape.store().id();
+    }
+
+    @Override
+    public StoredObject open(Copy copy) throws IOException {
+        return hasLoaded(copy.store())
+                ? TapeStores.open(copy.store(), copy.place(), this)
+                : copy.store().open(copy.place());
+    }
+
+    @Override
+    public void read(long store, Place place, TapePiece piece, Member.Part part, MemorySegment to) throws IOException {
+        Map<String, String> damaged = Objects.requireNonNull(current).damaged;
+        String why = damaged.isEmpty() ? null : damaged.get(piece.address() + " " + part.number());
+        if (why != null) {
+            throw new DamagedObjectException(why);
+        }
+        try {
+            Objects.requireNonNull(reader).read(store, place, piece, part, to);
+        } catch (DamagedObjectException e) {
+            damaged.put(piece.address() + " " + part.number(), String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+}

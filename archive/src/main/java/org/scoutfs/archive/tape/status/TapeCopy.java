@@ -1,0 +1,53 @@
+package org.scoutfs.archive.tape.status;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.layout.TapeObject;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+
+/**
+ * What the control data says about a copy on tape.
+ *
+ * @param barcodes of the cartridges with its pieces; none if one of these is lost
+ * @param verifiedSeconds Unix time since which all its pieces were read; 0 if one never was
+ */
+public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeconds) {
+    public static TapeCopy of(ArchiveStore store, Place place) throws IOException {
+        Address origin = TapeObject.origin(place);
+        List<TapePiece> pieces =
+                origin == null ? List.of() : TapeStores.data(store).pieces(origin);
+        Set<String> barcodes = new LinkedHashSet<>();
+        boolean suspect = false;
+        long verified = pieces.isEmpty() ? 0 : Long.MAX_VALUE;
+        for (TapePiece piece : pieces) {
+            CartridgeRecord cartridge =
+                    Objects.requireNonNull(TapeStores.data(store).cartridgeOf(piece.address()));
+            Archive archive = TapeStores.data(store).archive(piece.address());
+            boolean read = archive != null && archive.written().seconds() <= cartridge.verifiedSeconds();
+            barcodes.add(cartridge.barcode());
+            suspect |= !cartridge.isTrusted();
+            verified = Math.min(verified, read ? cartridge.verifiedSeconds() : 0);
+        }
+        return new TapeCopy(List.copyOf(barcodes), suspect, verified);
+    }
+
+    public boolean isMissing() {
+        return barcodes.isEmpty();
+    }
+
+    /** A phrase. */
+    public String text() {
+        return isMissing()
+                ? "its cartridge or index is lost"
+                : "on " + String.join(" ", barcodes) + (suspect ? ", suspect" : "");
+    }
+}

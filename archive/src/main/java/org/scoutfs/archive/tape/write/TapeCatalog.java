@@ -1,0 +1,189 @@
+package org.scoutfs.archive.tape.write;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.agent.StateListener;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.CartridgeWriter;
+import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.cartridge.Label;
+
+/**
+ * When the catalog of a tape store goes to tape. Only a new state is a reason, or a cartridge that gets files and has
+ * no copy yet: so an idle agent moves no tape. The writer's thread, but for what says otherwise.
+ */
+public final class TapeCatalog implements StateListener {
+    /** The name under which its failures are reported as those of the store. */
+    private static final String TASK = "tape catalog";
+
+    /** How soon a copy is missed whose cartridge has become suspect. Each check is a request to the warm place. */
+    private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final ArchiveStore store;
+    private final CatalogOnTape copies;
+    private final HostClock clock;
+    private final AgentLog log;
+    private final long waitNanos;
+    private final boolean once;
+
+    private volatile @Nullable CatalogState latest;
+    private volatile CatalogOnTape.@Nullable Copy last;
+
+    /**
+     * How often files on tape have got records, and how many of these times the latest state and the last copy have.
+     */
+    private final AtomicLong records = new AtomicLong();
+
+    private volatile long recordsOfLatest;
+    private long recordsOfLast;
+
+    /** The latest state when the last copy was begun. */
+    private volatile @Nullable CatalogState served;
+
+    private volatile boolean known;
+    private volatile boolean urgent;
+    private volatile @Nullable IOException unreadable;
+    private long checkedNanos;
+    private long writtenNanos;
+    private long failedNanos;
+    private @Nullable Label covered;
+
+    /** @param once whether states wait for {@link #hurry} */
+    TapeCatalog(ArchiveStore store, TapeSettings settings, boolean once, Host host, AgentLog log) {
+        this.store = store;
+        this.copies = new CatalogOnTape(store, host);
+        this.clock = host.clock();
+        this.log = log;
+        this.once = once;
+        this.waitNanos = TimeUnit.SECONDS.toNanos(settings.waitSeconds());
+    }
+
+    /** Files on tape have got their records, and these are committed. Any thread. */
+    void recorded() {
+        records.incrementAndGet();
+    }
+
+    @Override
+    public long records() {
+        return records.get();
+    }
+
+    @Override
+    public void latestIs(@Nullable CatalogState state, long recordsBefore) {
+        latest = state;
+        recordsOfLatest = recordsBefore;
+    }
+
+    /** From now on a new state does not wait. Any thread. */
+    public void hurry() {
+        urgent = true;
+    }
+
+    /** Whether the latest state is known to be on tape, or there is none. Any thread. */
+    public boolean isCurrent() {
+        CatalogState state = latest;
+        CatalogOnTape.Copy copy = last;
+        return state == null || copy != null && isCopied(state, copy);
+    }
+
+    /** Why the last copy has failed for a reason of the warm place; null if it has not. Any thread. */
+    public @Nullable IOException unreadable() {
+        return unreadable;
+    }
+
+    @Override
+    public String status() {
+        CatalogOnTape.Copy copy = last;
+        return copy == null ? "" : "tape_catalog_time " + copy.stateSeconds() + "\n";
+    }
+
+    /** @param writing whether files are being written: then the drive is not stopped for each batch's records */
+    boolean isDue(boolean writing) throws IOException {
+        long recorded = recordsOfLatest;
+        CatalogState state = latest;
+        if (state == null || isPutOff()) {
+            return false;
+        }
+        if (!known || clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
+            check();
+        }
+        CatalogOnTape.Copy copy = last;
+        if (once && !urgent) {
+            return false;
+        }
+        if (copy == null || isCopied(state, copy)) {
+            recordsOfLast = recorded;
+            return copy == null;
+        }
+        return urgent || recorded > recordsOfLast && !writing || clock.nanoTime() - writtenNanos >= waitNanos;
+    }
+
+    private boolean isCopied(CatalogState state, CatalogOnTape.Copy copy) {
+        return copy.isOf(state) || state.equals(served);
+    }
+
+    private boolean isPutOff() {
+        return unreadable != null && clock.nanoTime() - failedNanos < RETRY_NANOS;
+    }
+
+    private void check() throws IOException {
+        CatalogOnTape.Copy copy = copies.last();
+        checkedNanos = clock.nanoTime();
+        if (copy != null && !copy.equals(last)) {
+            long ageSeconds = Math.clamp(clock.wallTime().seconds() - copy.writtenSeconds(), 0, Integer.MAX_VALUE);
+            writtenNanos = checkedNanos - TimeUnit.SECONDS.toNanos(ageSeconds);
+        }
+        last = copy;
+        known = true;
+    }
+
+    /** Before each file. */
+    void writeIfNeeded(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        if (latest == null || isPutOff()) {
+            return;
+        }
+        Label label = writer.cartridge();
+        if (isDue(true) || !label.equals(covered) && !copies.isOn(label)) {
+            write(writer, stop);
+        }
+        covered = unreadable == null && !stop.getAsBoolean() ? label : null;
+    }
+
+    /** A catalog that cannot be read is reported, and holds up no file. */
+    void write(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        long recorded = recordsOfLatest;
+        CatalogState before = latest;
+        try {
+            copies.write(writer, stop);
+            check();
+            // even if the store had another latest state: this one must not be asked for again and again
+            served = before;
+            recordsOfLast = recorded;
+            writtenNanos = clock.nanoTime();
+            unreadable = null;
+            log.troubles().storeWorks(store.id(), TASK);
+        } catch (CatalogOnTape.SourceException e) {
+            if (stop.getAsBoolean()) {
+                return;
+            }
+            if (unreadable == null) {
+                log.problem(
+                        "the tapes of " + store.location() + " lack the latest state, will try again: " + Reason.of(e));
+            }
+            log.troubles().storeFails(store.id(), TASK, "its tapes lack the latest state: " + Reason.of(e));
+            failedNanos = clock.nanoTime();
+            unreadable = e;
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package org.scoutfs.archive.tape.write;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.foreign.MemorySegment;
+import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.copy.StoreWriter;
+import org.scoutfs.archive.stage.OnlineReads;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.tape.cartridge.Contents;
+
+/** The bytes of a file for a cartridge, read a part at a time. One thread. */
+abstract class TapeContents implements Contents {
+    private static final long PART = ArchiveStore.PART_BYTES;
+
+    final long size;
+
+    private final boolean summed;
+    private final MemorySegment buffer;
+    private final BooleanSupplier stop;
+    private MemorySegment part = MemorySegment.NULL;
+    private long partNumber = -1;
+
+    /** @param buffer has a part, and is aligned to blocks */
+    private TapeContents(long size, boolean summed, MemorySegment buffer, BooleanSupplier stop) {
+        this.size = size;
+        this.summed = summed;
+        this.buffer = buffer;
+        this.stop = stop;
+    }
+
+    /** The file is not at the version that its member names. */
+    static final class ChangedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ChangedException() {
+            super("it has changed while it was written");
+        }
+    }
+
+    abstract MemorySegment readPart(long number, MemorySegment into) throws IOException;
+
+    abstract long nextStored(long offset) throws IOException;
+
+    @Override
+    public final int read(long offset, MemorySegment into) throws IOException {
+        if (partNumber != offset / PART) {
+            if (stop.getAsBoolean()) {
+                throw new InterruptedIOException("the agent has stopped");
+            }
+            partNumber = -1;
+            part = readPart(offset / PART, buffer);
+            partNumber = offset / PART;
+        }
+        long count = Math.min(into.byteSize(), part.byteSize() - offset % PART);
+        MemorySegment.copy(part, offset % PART, into, 0, count);
+        return (int) count;
+    }
+
+    /** A file of one part is stored even if it is a hole: its digest is then that of any store. */
+    @Override
+    public final long nextData(long offset) throws IOException {
+        return size <= PART ? offset : nextStored(offset);
+    }
+
+    @Override
+    public final boolean wantsPlainSum() {
+        return summed;
+    }
+
+    @Override
+    public void checkUnchanged() throws IOException {}
+
+    /** Read whole, at one version. */
+    static TapeContents of(byte[] contents) {
+        return new TapeContents(contents.length, true, MemorySegment.NULL, () -> false) {
+            @Override
+            MemorySegment readPart(long number, MemorySegment into) {
+                return MemorySegment.ofArray(contents);
+            }
+
+            @Override
+            long nextStored(long offset) {
+                return offset;
+            }
+        };
+    }
+
+    /** An object of another store. */
+    static TapeContents of(CopyReader object, MemorySegment buffer, BooleanSupplier stop) {
+        boolean summed = ContentsSum.isAffordable(object.size(), object.size() - object.storedBytes(), false);
+        return new TapeContents(object.size(), summed, buffer, stop) {
+            @Override
+            MemorySegment readPart(long number, MemorySegment into) throws IOException {
+                return object.readPart(number, into);
+            }
+
+            @Override
+            long nextStored(long offset) {
+                long next = object.nextStored(offset / PART);
+                return next >= object.endPart() ? size : Math.max(offset, next * PART);
+            }
+        };
+    }
+
+    /** An open file. Its failures are the causes of those that this throws. */
+    static TapeContents of(
+            OnlineReads reads,
+            VolumeFile file,
+            VolumeFile.State state,
+            StoreWriter.Item item,
+            MemorySegment buffer,
+            BooleanSupplier stop) {
+        return new TapeContents(state.size(), item.isSummed(), buffer, stop) {
+            @Override
+            MemorySegment readPart(long number, MemorySegment into) throws IOException {
+                long bytes = Math.min(PART, size - number * PART);
+                requireOnline();
+                try {
+                    if (!reads.readFully(item.ino(), file, number * PART, into, bytes)) {
+                        throw new ChangedException();
+                    }
+                } catch (FsException e) {
+                    if (e.errno() == Errno.EIO) {
+                        requireOnline();
+                    }
+                    throw new IOException(Failures.line(e), e);
+                }
+                return into.asSlice(0, bytes);
+            }
+
+            // It may have been released since it was opened, and its recall may need the writer's drive.
+            private void requireOnline() throws IOException {
+                try {
+                    if (file.state().offline() > state.offline()) {
+                        throw new ChangedException();
+                    }
+                } catch (FsException e) {
+                    throw new IOException(Failures.line(e), e);
+                }
+            }
+
+            @Override
+            long nextStored(long offset) throws IOException {
+                // seeking waits behind a program that waits to change it
+                requireOnline();
+                try {
+                    long data = file.nextData(offset);
+                    return data < 0 ? size : data;
+                } catch (FsException e) {
+                    throw new IOException(Failures.line(e), e);
+                }
+            }
+
+            @Override
+            public void checkUnchanged() throws IOException {
+                try {
+                    VolumeFile.State now = file.state();
+                    if (item.unchanged() ? now.version() != state.version() : now.size() < size) {
+                        throw new ChangedException();
+                    }
+                } catch (FsException e) {
+                    throw new IOException(Failures.line(e), e);
+                }
+            }
+        };
+    }
+}

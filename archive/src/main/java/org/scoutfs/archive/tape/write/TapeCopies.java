@@ -1,0 +1,246 @@
+package org.scoutfs.archive.tape.write;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.FileResults;
+import org.scoutfs.archive.copy.Result;
+import org.scoutfs.archive.copy.StoreWriter;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.drives.CartridgeWriter;
+import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.drives.NoCartridgeException;
+import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
+import org.scoutfs.item.Item;
+
+/**
+ * The writer of a tape store. The archiver queues files and collects the results; one other thread calls {@link #turn},
+ * which takes as long as there is something to write. So hours of writing hold up neither other stores nor the catalog.
+ */
+public final class TapeCopies implements StoreWriter {
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** Enough to close a bad cartridge and try the next. */
+    private static final int MAX_FAILURES = 4;
+
+    /** So many files get their records at a time. */
+    private static final int RECORDS = 16_384;
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The name under which its failures are reported as those of the store. */
+    private static final String TASK = "tape";
+
+    private final TapeQueue queue;
+    private final TapeCatalog catalog;
+    private final ArchiveStore store;
+    private final Staging staging;
+    private final FileResults files;
+    private final ExecutorService threads;
+    private final Libraries libraries;
+    private final Host host;
+    private final AgentLog log;
+    private final Map<Long, TapeBatch.Pieces> begun = new HashMap<>();
+    private volatile boolean flushing;
+    private volatile boolean writing;
+    private volatile @Nullable IOException failure;
+
+    /** In a row, with no archive confirmed in between. */
+    private volatile int failures;
+
+    private long notBeforeNanos;
+
+    public TapeCopies(
+            ArchiveStore store,
+            Staging staging,
+            FileResults files,
+            ExecutorService threads,
+            Libraries libraries,
+            boolean once,
+            Host host) {
+        this.store = store;
+        this.staging = staging;
+        this.files = files;
+        this.threads = threads;
+        this.libraries = libraries;
+        this.host = host;
+        this.log = staging.log();
+        this.queue = new TapeQueue(host.clock(), libraries.settings(store));
+        this.catalog = new TapeCatalog(store, libraries.settings(store), once, host, log);
+        this.notBeforeNanos = host.clock().nanoTime();
+    }
+
+    @Override
+    public void add(List<Item> due) throws FsException, IOException {
+        for (Item item : due) {
+            // The thread with the drive must not wait for offline contents, so they are staged here.
+            Result result = item.state().offline() == 0 || item.elsewhere()
+                    ? null
+                    : files.withFile(item.ino(), Volume.Access.READ, file -> stage(item, file));
+            if (result == null || result.outcome() == Result.Outcome.IN_FLIGHT) {
+                queue.add(item);
+            } else {
+                queue.done(new Done(item.ino(), result));
+            }
+        }
+    }
+
+    private Result stage(Item item, VolumeFile file) throws FsException, IOException {
+        Result unstaged = FileResults.isOffline(file, file.state()) ? files.stageFirst(item.ino(), file) : null;
+        return Objects.requireNonNullElse(unstaged, Result.of(Result.Outcome.IN_FLIGHT));
+    }
+
+    @Override
+    public boolean contains(long ino) {
+        return queue.contains(ino);
+    }
+
+    @Override
+    public List<Done> confirmed() {
+        return queue.collect(RECORDS);
+    }
+
+    /** A batch is too costly to begin for a state of the catalog. */
+    @Override
+    public void flush() {
+        flushing = false;
+    }
+
+    @Override
+    public boolean await() throws IOException, InterruptedException {
+        flushing = queue.size() > 0;
+        if (flushing && !queue.hasDone()) {
+            requireProgress();
+            host.clock().sleep(POLL_NANOS);
+        }
+        return flushing;
+    }
+
+    @Override
+    public void recorded() throws FsException {
+        staging.volume().sync();
+        catalog.recorded();
+    }
+
+    /** The queue stays: its files may be on tape already. */
+    @Override
+    public void close() {
+        flushing = false;
+    }
+
+    public TapeCatalog catalog() {
+        return catalog;
+    }
+
+    /** What waits for it, and so many recalls. Any thread. */
+    public LibraryReport.Queues queues(long recalls) {
+        return queue.report(recalls);
+    }
+
+    /** Any thread. */
+    public boolean isWriting() {
+        return writing;
+    }
+
+    /**
+     * Writes if a batch or the catalog is due. A failure is reported, and a later turn tries again.
+     *
+     * @param stop when true, what was written is confirmed, and the turn ends
+     */
+    public void turn(BooleanSupplier stop) {
+        turn(queue.isDue(flushing), stop);
+    }
+
+    /** As {@link #turn}, and leaves the files in their queue. */
+    public void turnOfCatalog(BooleanSupplier stop) {
+        turn(false, stop);
+    }
+
+    private void turn(boolean filesAreDue, BooleanSupplier stop) {
+        if (host.clock().nanoTime() - notBeforeNanos < 0 || stop.getAsBoolean()) {
+            return;
+        }
+        try {
+            if (!filesAreDue && !catalog.isDue(false)) {
+                // the failure was that of a copy of the catalog which is no longer needed
+                if (failure != null && queue.size() == 0) {
+                    recovered();
+                }
+                return;
+            }
+            writing = true;
+            write(filesAreDue, stop);
+            recovered();
+        } catch (IOException e) {
+            failed(e, stop);
+        } catch (FsException e) {
+            failed(new IOException("the volume fails: " + Failures.line(e), e), stop);
+        } finally {
+            writing = false;
+        }
+    }
+
+    private void write(boolean withFiles, BooleanSupplier stop) throws FsException, IOException {
+        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, threads, catalog, begun, stop);
+                CartridgeWriter writer = new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
+                    batch.confirmed(label, archive);
+                    recovered();
+                })) {
+            if (withFiles) {
+                do {
+                    batch.writeRound(writer);
+                } while (queue.hasMore(flushing) && !stop.getAsBoolean());
+            } else {
+                catalog.write(writer, stop);
+            }
+            writer.confirm();
+        }
+    }
+
+    private void recovered() {
+        failures = 0;
+        failure = null;
+        log.troubles().storeWorks(store.id(), TASK);
+    }
+
+    private void failed(IOException why, BooleanSupplier stop) {
+        int before = failures;
+        notBeforeNanos = host.clock().nanoTime()
+                + (why instanceof NoCartridgeException
+                        ? FIRST_RETRY_NANOS
+                        : Math.min(MAX_RETRY_NANOS, FIRST_RETRY_NANOS << Math.min(before, 10)));
+        if (stop.getAsBoolean() || !staging.volume().isAlive()) {
+            return;
+        }
+        IOException last = failure;
+        if (last == null || !Reason.of(last).equals(Reason.of(why))) {
+            log.problem("cannot write to the tapes of " + store.location() + ", will try again: " + Reason.of(why));
+        }
+        log.troubles().storeFails(store.id(), TASK, Reason.of(why));
+        failure = why;
+        failures = before + 1;
+    }
+
+    /** For a caller that waits. @throws IOException if writing fails again and again */
+    public void requireProgress() throws IOException {
+        IOException why = failure;
+        if (why != null && (why instanceof NoCartridgeException || failures > MAX_FAILURES)) {
+            throw new IOException("cannot write to the tapes of " + store.location() + ": " + Reason.of(why), why);
+        }
+    }
+}

@@ -48,8 +48,9 @@ public final class AdjustableClock implements HostClock {
     }
 
     @Override
-    public long awaitNanos(Lock lock, Condition condition, long nanos) {
-        throw new UnsupportedOperationException("nothing here waits");
+    public long awaitNanos(Lock lock, Condition condition, long nanos) throws InterruptedException {
+        // Threads that ask several stores wait for each other in real time.
+        return condition.awaitNanos(nanos);
     }
 
     @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -21,13 +20,12 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
-import org.scoutfs.host.HostRandom;
 
 /** An agent's parts on a {@link FakeVolume} and a real directory. */
 public final class AgentFixture {
@@ -46,7 +44,7 @@ public final class AgentFixture {
     public boolean stop;
 
     /** With the clock above, real threads, and random numbers that repeat. */
-    public final Host host = host();
+    public final Host host = TestContexts.host(clock);
 
     private @Nullable ArchiveStore open;
     private long processes = 100;
@@ -83,11 +81,15 @@ public final class AgentFixture {
     }
 
     public Staging staging(List<ArchiveStore> stores, boolean acceptsOlder) {
-        return new Staging(volume, new Sources(volume, stores, acceptsOlder), clock, log, () -> stop);
+        return new Staging(context(stores), acceptsOlder);
+    }
+
+    public ArchiveContext context(List<ArchiveStore> stores) {
+        return TestContexts.of(volume, stores, host, log).until(() -> stop);
     }
 
     public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair) throws IOException {
-        return new Verifier(volume, store, new Sources(volume, all, false), clock, log, repair);
+        return new Verifier(context(all), store, repair);
     }
 
     /** As of an agent that was started just now, and lets no file wait. */
@@ -110,8 +112,7 @@ public final class AgentFixture {
         History history = new History(volume, store, host);
         histories.put(store.id(), history);
         history.begin();
-        return new Archiver(
-                volume, store, history, staging(all, false), options, new SameThread(), clock, log, () -> stop);
+        return new Archiver(staging(all, false), store, history, options, new SameThread());
     }
 
     /** The volume is gone when a record is to be set, and comes back for the next pass. */
@@ -125,11 +126,11 @@ public final class AgentFixture {
     }
 
     public Releaser releaser() throws IOException {
-        return new Releaser(volume, List.of(agentsStore()), ino -> false, clock, log, () -> stop, false);
+        return new Releaser(context(List.of(agentsStore())), _ -> false, false);
     }
 
     public ProgramRecalls stager() throws IOException {
-        return new ProgramRecalls(staging(), new SameThread());
+        return new ProgramRecalls(TestContexts.queue(staging()), true);
     }
 
     /** A file that is archived and released. */
@@ -157,16 +158,5 @@ public final class AgentFixture {
         byte[] bytes = new byte[count];
         new Random(seed).nextBytes(bytes);
         return bytes;
-    }
-
-    private Host host() {
-        Random random = new Random(1);
-        return (Host) Proxy.newProxyInstance(
-                Host.class.getClassLoader(), new Class<?>[] {Host.class}, (_, method, _) -> switch (method.getName()) {
-                    case "clock" -> clock;
-                    case "random" -> (HostRandom) random::nextLong;
-                    case "threads" -> SYSTEM.threads();
-                    default -> throw new UnsupportedOperationException(method.getName());
-                });
     }
 }

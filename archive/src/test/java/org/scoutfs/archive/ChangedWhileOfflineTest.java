@@ -36,7 +36,6 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -250,8 +249,8 @@ class ChangedWhileOfflineTest {
 
     /** Runs a step just before every other call that stages. */
     private <T> T beforeStaging(Class<T> type, Object target, Step step) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     if (method.getName().equals("stage") && stageCalls++ % 2 == 0) {
                         step.on(this);
                     }
@@ -441,15 +440,7 @@ class ChangedWhileOfflineTest {
             History history = new History(volume, store, node.host);
             history.begin();
             try (Archiver archiver = new Archiver(
-                    volume,
-                    store,
-                    history,
-                    staging(volume, false),
-                    new CopyOptions(0, true, 1),
-                    new SameThread(),
-                    clock,
-                    log,
-                    () -> false)) {
+                    staging(volume, false), store, history, new CopyOptions(0, true, 1), new SameThread())) {
                 assertThat(archiver.pass(false))
                         .as("files that are not archived")
                         .isZero();
@@ -458,11 +449,11 @@ class ChangedWhileOfflineTest {
     }
 
     private Staging staging(Volume on, boolean acceptOlder) {
-        return new Staging(on, new Sources(on, stores, acceptOlder), clock, log, () -> false);
+        return new Staging(TestContexts.of(on, stores, clock, log), acceptOlder);
     }
 
     private Releaser releaser() {
-        return new Releaser(volume, stores, ino -> false, clock, log, () -> false, false);
+        return new Releaser(TestContexts.of(volume, stores, clock, log), ino -> false, false);
     }
 
     private void release() throws Exception {
@@ -479,7 +470,7 @@ class ChangedWhileOfflineTest {
 
     /** @return how many files are damaged */
     private long verify(ArchiveStore store, boolean repair) throws Exception {
-        Verifier verifier = new Verifier(volume, store, new Sources(volume, stores, false), clock, log, repair);
+        Verifier verifier = new Verifier(TestContexts.of(volume, stores, clock, log), store, repair);
         verifier.verify(file.ino());
         return verifier.damaged();
     }

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -36,7 +35,8 @@ class PrivateStoreTest {
 
     private static void runOnce(AgentFixture agent) throws Exception {
         AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, true, false, 1, 1, 1, 1, 0, 0);
-        assertThat(new Agent(List.of(agent.store()), options, agent.realTime, agent.log, _ -> agent.volume).run())
+        assertThat(TestContexts.agent(List.of(agent.store()), options, agent.realTime, agent.log, _ -> agent.volume)
+                        .run())
                 .isTrue();
     }
 
@@ -56,10 +56,9 @@ class PrivateStoreTest {
 
         try (ObjectStorage.Upload _ = agent.store().storage().create("catalog/unfinished", 1);
                 Stream<Path> all = Files.walk(agent.root)) {
-            assertThat(all)
-                    .hasSizeGreaterThan(10)
-                    .allSatisfy(path ->
-                            assertThat(permissions(path) & 077).as("%s", path).isZero());
+            assertThat(all).hasSizeGreaterThan(10).allSatisfy(path -> assertThat(permissions(path) & 077)
+                    .as("%s", path)
+                    .isZero());
         }
         assertThat(agent.lines.toString()).doesNotContain("other users");
     }

@@ -52,7 +52,7 @@ class SeveralStoresTest {
     }
 
     private Releaser.Outcome release() throws Exception {
-        return new Releaser(f.volume, List.of(files, packed), one -> false, f.clock, f.log, () -> false, false)
+        return new Releaser(TestContexts.of(f.volume, List.of(files, packed), f.clock, f.log), one -> false, false)
                 .release(ino, 0)
                 .outcome();
     }
@@ -172,7 +172,7 @@ class SeveralStoresTest {
             writer.finish();
         }
         archive(packed);
-        new Releaser(f.volume, List.of(packed), one -> false, f.clock, f.log, () -> false, false).release(ino, 0);
+        new Releaser(TestContexts.of(f.volume, List.of(packed), f.clock, f.log), one -> false, false).release(ino, 0);
         stage();
         assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(1, 5000));
     }

@@ -70,7 +70,7 @@ final class InodeReader {
         List<CatalogInode.Xattr> xattrs = new ArrayList<>();
         while (items.isAt(ino, Types.XATTR)) {
             CatalogInode.Xattr xattr = xattr(ino);
-            if (!Marks.isMark(xattr.name())) {
+            if (Marks.isInCatalog(xattr.name())) {
                 xattrs.add(xattr);
             }
         }

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Marks are hidden attributes in which agents and mounts keep their own books about a file: what is requested for it,
- * and in which indexes and totals it stands (spec/filesystem/xattrs.md#marks). They leave the file's ctime alone, and
- * no catalog has them.
+ * and in which indexes and totals it stands (spec/filesystem/xattrs.md#marks). They leave the file's ctime alone, and a
+ * catalog has only the pins among them.
  */
 public final class Marks {
     /** How the names of those without another tag begin. */
@@ -22,6 +22,12 @@ public final class Marks {
 
     public static boolean isMark(byte[] name) {
         return isMark(new String(name, ISO_8859_1));
+    }
+
+    /** Whether a catalog keeps an attribute. A pin is the wish of a user, while agents make all other marks again. */
+    public static boolean isInCatalog(byte[] name) {
+        String text = new String(name, ISO_8859_1);
+        return !isMark(text) || IndexMark.Kind.PIN.parse(text) != null;
     }
 
     public static boolean isMark(String name) {

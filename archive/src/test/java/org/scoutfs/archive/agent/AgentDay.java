@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
@@ -98,7 +99,8 @@ final class AgentDay {
         ReleasePolicy policy = new ReleasePolicy(AGE_SECONDS, 101, 101, 600);
         AgentOptions options = new AgentOptions("", policy, false, false, false, 1, 1, 60_000, 60_000, 60_000, 10);
         try (ArchiveStore store = ArchiveStore.open(root, 2)) {
-            Agent agent = new Agent(List.of(store), options, ((TestHost) mounts.host()).by(clock), log, _ -> volume);
+            Agent agent =
+                    TestContexts.agent(List.of(store), options, ((TestHost) mounts.host()).by(clock), log, _ -> volume);
             FutureTask<Boolean> run = new FutureTask<>(agent::run);
             mounts.host().threads().platform("agent", run);
             for (int hour = 0; hour < HOURS; hour++) {

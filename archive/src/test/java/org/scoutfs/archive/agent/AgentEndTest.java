@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -42,7 +43,7 @@ class AgentEndTest {
             }
         };
         AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, true, false, false, 1, 1, 1000, 1, 0, 0);
-        Agent agent = new Agent(List.of(f.store()), options, f.realTime, f.log, _ -> f.volume);
+        Agent agent = TestContexts.agent(List.of(f.store()), options, f.realTime, f.log, _ -> f.volume);
         assertThatThrownBy(agent::run)
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("archive-stage-0 has died", "a bug");

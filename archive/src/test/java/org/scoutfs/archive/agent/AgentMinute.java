@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogUpdate;
@@ -17,7 +18,6 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
@@ -91,16 +91,15 @@ public final class AgentMinute {
         SameThread threads = new SameThread();
         ArchiveStore store = ArchiveStore.open(root, 2);
         History history = new History(volume, store, mounts.host());
-        Staging staging = new Staging(volume, new Sources(volume, List.of(store), false), clock, log, () -> false);
-        Archiver archiver = new Archiver(
-                volume, store, history, staging, new CopyOptions(10, false, 1), threads, clock, log, () -> false);
+        Staging staging = new Staging(TestContexts.of(volume, List.of(store), mounts.host(), log));
+        Archiver archiver = new Archiver(staging, store, history, new CopyOptions(10, false, 1), threads);
         AgentOptions options =
                 new AgentOptions("", ReleasePolicy.NEVER, false, false, false, 1, 1, PASS_MS, POLL_MS, MINUTE_MS, 10);
         try (store;
-                StoreWork work = new StoreWork(volume, store, history, archiver, clock, log);
-                CatalogWork catalog = new CatalogWork(volume, work, mounts.host(), log)) {
+                StoreWork work = new StoreWork(staging.context(), store, history, archiver);
+                CatalogWork catalog = new CatalogWork(staging.context(), work, StateListener.NONE)) {
             StoreReport report = new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log);
-            ProgramRecalls stager = new ProgramRecalls(staging, threads);
+            ProgramRecalls stager = new ProgramRecalls(TestContexts.queue(staging, threads), true);
             for (int ms = 0; ms < MINUTE_MS; ms += POLL_MS) {
                 if (ms % PASS_MS == 0) {
                     work.pass(false);

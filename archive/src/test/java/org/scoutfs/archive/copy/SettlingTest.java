@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.format.Timespec;
 
@@ -16,7 +17,8 @@ class SettlingTest {
         Timespec now = new Timespec(clock.seconds(), 0);
         VolumeFile.State state = new VolumeFile.State(true, size, 1, blocks, 0, now, now);
         Settling settling = new Settling(new CopyOptions(10, false, 1), clock);
-        return TimeUnit.NANOSECONDS.toSeconds(settling.decide(5, state, true).waitNanos());
+        return TimeUnit.NANOSECONDS.toSeconds(
+                settling.decide(5, state, true, Rule.UNSET).waitNanos());
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
@@ -65,7 +66,7 @@ class HistoryAnswersTest {
     void makeStore() throws IOException {
         states = new WrittenStates(dir.resolve("store"));
         store = states.stores.getFirst();
-        answerers = new HistoryAnswers(states.stores, _ -> follows, (_, _) -> present, host.clock()).answerers();
+        answerers = new HistoryAnswers(StoreSet.of(states.stores, host), _ -> follows, (_, _) -> present).answerers();
         home = states.mkdir("/home");
     }
 

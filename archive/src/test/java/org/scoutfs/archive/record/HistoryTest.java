@@ -134,17 +134,7 @@ class HistoryTest {
         goBackTo(Map.of());
 
         History history = begun("the volume went back to a snapshot, or was restored");
-        new Archiver(
-                        f.volume,
-                        store,
-                        history,
-                        f.staging(),
-                        new CopyOptions(0, true, 1),
-                        new SameThread(),
-                        f.clock,
-                        f.log,
-                        () -> false)
-                .pass(false);
+        new Archiver(f.staging(), store, history, new CopyOptions(0, true, 1), new SameThread()).pass(false);
 
         assertThat(TestStores.path(store, f.record(online).place())).exists();
         assertThat(store.damage().inos()).containsExactly(released);
@@ -161,17 +151,7 @@ class HistoryTest {
         goBackTo(Map.of());
 
         History history = begun("the volume went back to a snapshot, or was restored");
-        new Archiver(
-                        f.volume,
-                        store,
-                        history,
-                        f.staging(),
-                        new CopyOptions(0, true, 1),
-                        new SameThread(),
-                        f.clock,
-                        f.log,
-                        () -> false)
-                .pass(false);
+        new Archiver(f.staging(), store, history, new CopyOptions(0, true, 1), new SameThread()).pass(false);
 
         assertThat(f.record(ino).object()).isNotEqualTo(before.object());
         for (ArchiveRecord record : List.of(before, f.record(ino))) {

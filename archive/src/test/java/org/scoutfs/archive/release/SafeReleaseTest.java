@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -44,7 +45,7 @@ class SafeReleaseTest {
     }
 
     private Releaser releaser(boolean dryRun) {
-        return new Releaser(f.volume, List.of(store), _ -> false, f.clock, f.log, () -> false, dryRun);
+        return new Releaser(TestContexts.of(f.volume, List.of(store), f.clock, f.log), _ -> false, dryRun);
     }
 
     private Releaser.Outcome release(long ino) throws Exception {

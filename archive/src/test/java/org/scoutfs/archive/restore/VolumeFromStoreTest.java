@@ -17,6 +17,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -27,6 +29,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -58,7 +61,10 @@ class VolumeFromStoreTest {
     /** Restores the latest state, and reads some files of the root directory. */
     private VolumeFromStore.Result restore(List<ArchiveStore> from, String... names) throws Exception {
         Catalog catalog = WrittenStates.catalog(from.getFirst());
-        RestorePlan plan = RestorePlan.ofVolume(from, catalog, Objects.requireNonNull(catalog.latest()));
+        RestorePlan plan = RestorePlan.ofVolume(
+                StoreSet.of(from, TestContexts.host(new AdjustableClock())),
+                catalog,
+                Objects.requireNonNull(catalog.latest()));
         listed.clear();
         try (Cluster cluster = new Cluster(1, 1)) {
             Cluster.Node node = cluster.member(0);

@@ -17,15 +17,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.status.Obstacles;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -91,7 +95,7 @@ final class RuledVolume implements AutoCloseable {
 
     Agent agent(ReleasePolicy policy, List<ArchiveStore> with, boolean once, boolean dryRun) {
         AgentOptions options = new AgentOptions("/volume", policy, false, once, dryRun, 1, 1, 5000, 1000, 20_000, 0);
-        return new Agent(
+        return TestContexts.agent(
                 with, options, node.host, log, _ -> new EmbeddedVolume(node.host, node.get(), cluster.meta::open));
     }
 
@@ -206,13 +210,17 @@ final class RuledVolume implements AutoCloseable {
         await("copies of " + volume.name(ino), () -> copies(ino).equals(Set.of(in)));
     }
 
+    ArchiveContext context() {
+        return TestContexts.of(volume, stores, node.host, log);
+    }
+
     Explanation explain(long ino) throws FsException {
-        RuledFile file = Objects.requireNonNull(
-                Objects.requireNonNull(RuleBook.of(volume, log)).find(ino));
+        ArchiveContext context = context();
+        FileStatus file = Objects.requireNonNull(new FileStatuses(context).read(ino));
         return Explanation.of(
                 file,
                 stores,
-                Obstacles.of(volume, file.facts(), stores, _ -> false),
+                Obstacles.of(volume, file, context.stores(), _ -> false),
                 Objects.requireNonNull(AgentDefaults.read(volume)),
                 now());
     }

@@ -28,6 +28,8 @@ import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -204,15 +206,27 @@ class RulesInAgentTest {
 
             v.setRules("[[rule]];release_after = 0");
             v.mark(file, IndexMark.Kind.RELEASE, 1000, 0);
-            v.start(ReleasePolicy.SUSPENDED, v.stores.subList(0, 1));
+            setLearned(false);
+            v.start(AT_ONCE, v.stores.subList(0, 1));
             v.pause(60);
             v.stop();
+            assertThat(v.online(file)).isOne();
+            setLearned(true);
 
             v.setRules("[[rule]];name = 'both';stores = ['tape', 'disk']");
             v.start(AT_ONCE, v.stores.subList(0, 1));
             v.pause(60);
             assertThat(v.log.troubles().lines()).contains("the rule 'both' names a store");
             assertThat(v.online(file)).isOne();
+        });
+    }
+
+    /** A store that was added, and not learned, is missing if an agent cannot open it. */
+    private void setLearned(boolean learned) throws Exception {
+        ArchiveSettings.change(v.volume, v.clock(), present -> {
+            KnownStore last = present.stores().getLast();
+            return present.with(new KnownStore(
+                    last.id(), last.name(), last.place(), last.state(), learned, 0, last.sinceSeconds()));
         });
     }
 
@@ -256,9 +270,9 @@ class RulesInAgentTest {
                             "would release /3, 4096 bytes",
                             "would release /b/4, 4096 bytes");
 
-            Releaser releaser = new Releaser(v.volume, v.stores, _ -> false, v.clock(), v.log, () -> false, false);
-            OnlineFiles online =
-                    new OnlineFiles(releaser, Objects.requireNonNull(releaser.book()), ReleasePolicy.NEVER, v.clock());
+            Releaser releaser = new Releaser(v.context(), _ -> false, false);
+            OnlineFiles online = new OnlineFiles(
+                    releaser, Objects.requireNonNull(releaser.statuses().book()), ReleasePolicy.NEVER, v.clock());
             assertThat(online.releaseForSpace(2 * BLOCK)).isEqualTo(2 * BLOCK);
             for (int i = 0; i < files.size(); i++) {
                 assertThat(v.online(files.get(i))).isEqualTo(i < 2 ? 0 : 1);
@@ -298,9 +312,8 @@ class RulesInAgentTest {
 
             v.vfs.setattr(CALLER, file, AttributeChanges.NONE.withSize(2 << 20));
 
-            v.await(
-                    "the end of the pin",
-                    () -> v.facts(file).attributes().keySet().stream().noneMatch(name -> name.contains(".pin.")));
+            v.await("the end of the pin", () -> v.facts(file).attributes().keySet().stream()
+                    .noneMatch(name -> name.contains(".pin.")));
             assertThat(v.facts(file).attribute(FailureMark.NAME)).isEqualTo(FailureMark.PIN_TOO_LARGE.value());
         });
     }

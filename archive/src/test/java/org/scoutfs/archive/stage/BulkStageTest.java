@@ -46,7 +46,7 @@ class BulkStageTest {
     }
 
     private static long stageAll(AgentFixture f) throws Exception {
-        try (BulkStage stage = new BulkStage(f.volume, f.staging().sources(), f.host, f.log)) {
+        try (BulkStage stage = new BulkStage(f.staging().context(), false)) {
             stage.addAll();
             return stage.finish();
         }

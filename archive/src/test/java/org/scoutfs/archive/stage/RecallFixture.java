@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.copy.Archiver;
@@ -84,7 +85,7 @@ final class RecallFixture {
     }
 
     Staging staging(Volume on) {
-        return new Staging(on, new Sources(on, List.of(store), false), node.host.clock(), log, () -> false);
+        return new Staging(TestContexts.of(on, List.of(store), node.host, log));
     }
 
     /** Runs a test, and checks the volume afterwards. */
@@ -138,8 +139,7 @@ final class RecallFixture {
             history.begin();
         }
         CopyOptions options = new CopyOptions(0, true, 1);
-        try (Archiver archiver = new Archiver(
-                volume, store, history, staging, options, new SameThread(), node.host.clock(), log, () -> false)) {
+        try (Archiver archiver = new Archiver(staging, store, history, options, new SameThread())) {
             assertThat(archiver.pass(true)).isZero();
         }
         for (long ino : unarchived) {

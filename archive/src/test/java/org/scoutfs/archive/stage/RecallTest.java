@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.volume.Volume;
@@ -30,7 +30,7 @@ class RecallTest {
     @BeforeEach
     void mount(@TempDir Path directory) throws Exception {
         f = new RecallFixture(directory);
-        stager = new ProgramRecalls(f.staging, new SameThread());
+        stager = new ProgramRecalls(TestContexts.queue(f.staging), true);
     }
 
     private String read(int uid, List<Long> inos) throws Exception {
@@ -44,7 +44,7 @@ class RecallTest {
             files.addAll(f.released(100, 1));
             Collections.shuffle(files, new Random(1));
 
-            try (BulkStage stage = new BulkStage(f.volume, f.staging.sources(), f.node.host, f.log)) {
+            try (BulkStage stage = new BulkStage(f.staging.context(), false)) {
                 for (long ino : files) {
                     stage.add(ino, null);
                 }
@@ -63,7 +63,7 @@ class RecallTest {
             long start = f.node.host.clock().nanoTime();
             f.storage.cold = _ -> f.node.host.clock().nanoTime() - start < 10_000_000_000L;
 
-            try (BulkStage stage = new BulkStage(f.volume, f.staging.sources(), f.node.host, f.log)) {
+            try (BulkStage stage = new BulkStage(f.staging.context(), false)) {
                 for (long ino : files) {
                     stage.add(ino, null);
                 }
@@ -82,7 +82,7 @@ class RecallTest {
             f.archiveAndRelease();
             f.request(ALICE, List.of(zeros));
 
-            assertThat(new RequestedRecalls(f.staging, stager, new SameThread(), 1, () -> true).drain())
+            assertThat(new RequestedRecalls(TestContexts.queue(f.staging), () -> true).drain())
                     .isTrue();
 
             assertThat(f.online(List.of(zeros))).hasSize(1);
@@ -178,7 +178,7 @@ class RecallTest {
         f.run(() -> {
             List<Long> files = f.released(20, 100);
             Volume tight = f.withSpace(() -> new Volume.Space(100 << 20, 9 << 20));
-            stager = new ProgramRecalls(f.staging(tight), new SameThread());
+            stager = new ProgramRecalls(TestContexts.queue(f.staging(tight)), true);
 
             assertThat(read(ALICE, files.subList(0, 3))).isEqualTo("done");
 
@@ -221,7 +221,7 @@ class RecallTest {
                     .containsExactly("1000 77", "1001 77");
             List<Runnable> threads = new ArrayList<>();
             try (Workers one = new Workers("stage", 1, (_, work) -> threads.add(work))) {
-                stager = new ProgramRecalls(f.staging, one);
+                stager = new ProgramRecalls(TestContexts.queue(f.staging, one), true);
                 stager.serve();
                 f.node.host.threads().platform("stage", threads.getFirst());
                 for (CompletableFuture<String> program : programs) {
@@ -237,7 +237,7 @@ class RecallTest {
     void withoutRecallsOnlyRequestedFilesAreWaitedFor() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(10, 100);
-            stager = new ProgramRecalls(f.staging, new SameThread(), false);
+            stager = new ProgramRecalls(TestContexts.queue(f.staging), false);
             f.request(BOB, files.subList(0, 2));
 
             assertThat(read(ALICE, files.subList(0, 2))).isEqualTo("done");

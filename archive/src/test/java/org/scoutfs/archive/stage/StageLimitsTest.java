@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.record.DamagedCopies;
@@ -103,7 +104,7 @@ class StageLimitsTest {
         bucket.cold = name ->
                 objects.contains(name) && (bucket.ordered.size() < cold.size() || f.clock.seconds() < start + 3600);
 
-        try (BulkStage stage = new BulkStage(f.volume, new Sources(f.volume, List.of(store), false), f.host, f.log)) {
+        try (BulkStage stage = new BulkStage(TestContexts.of(f.volume, List.of(store), f.host, f.log), false)) {
             stage.addAll();
             assertThat(stage.finish()).isEqualTo(2);
         }

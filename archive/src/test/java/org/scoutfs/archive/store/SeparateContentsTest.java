@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
@@ -53,7 +54,7 @@ class SeparateContentsTest {
         f.archiver(store).pass(false);
         assertThat(tops(contents)).containsExactly("objects", "packs");
         assertThat(tops(control)).containsExactly("history", "position", "store", "tables");
-        new Releaser(f.volume, List.of(store), _ -> false, f.clock, f.log, () -> false, false).release(small, 0);
+        new Releaser(TestContexts.of(f.volume, List.of(store), f.clock, f.log), _ -> false, false).release(small, 0);
 
         Path away = Files.move(contents, dir.resolve("away"));
         assertThatThrownBy(() -> f.staging(List.of(store), false).stageNow(small))

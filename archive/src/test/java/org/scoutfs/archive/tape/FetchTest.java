@@ -7,7 +7,6 @@ import static org.scoutfs.archive.tape.TapeFixture.SMALL;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,9 @@ import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Digests;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.sim.Timing;
@@ -37,7 +38,8 @@ class FetchTest {
         Catalog catalog = new Catalog(stores.getFirst().storage(), site.host.clock());
         CatalogInode inode = catalog.lookup(catalog.latest()).inode(ino);
         byte[] bytes = new byte[(int) inode.item().size()];
-        try (StoredBytes stored = new StoredBytes(ContentsChoice.exact(stores, ino, inode), new HashSet<>())) {
+        StoreSet set = StoreSet.of(stores, site.host);
+        try (StoredBytes stored = new StoredBytes(set, ContentsChoice.exact(set, ino, inode))) {
             for (long at = stored.nextData(0); at < bytes.length; ) {
                 at = stored.nextData(
                         at + stored.read(at, MemorySegment.ofArray(bytes).asSlice(at)));
@@ -63,9 +65,7 @@ class FetchTest {
             long sparse = site.create("sparse", 10);
             site.write(sparse, 8 * MIB, 5);
             site.archive();
-            TapePiece piece = site.stores()
-                    .getFirst()
-                    .tape()
+            TapePiece piece = TapeStores.data(site.stores().getFirst())
                     .pieces(site.origin(damaged, 0))
                     .getFirst();
             site.cartridges.get("A0").damage(piece.archive().position() + 2);

@@ -24,6 +24,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.host.DriftingClock;
@@ -90,11 +91,13 @@ class RebuildTest {
     }
 
     private CartridgeRecord record(String barcode) throws IOException {
-        return site.stores().getFirst().tape().cartridges().get(barcode);
+        return TapeStores.data(site.stores().getFirst()).cartridges().get(barcode);
     }
 
     private void close(String barcode) throws IOException {
-        site.stores().getFirst().tape().cartridges().put(record(barcode).atLeast(State.FULL));
+        TapeStores.data(site.stores().getFirst())
+                .cartridges()
+                .put(record(barcode).atLeast(State.FULL));
     }
 
     private void shelve(String barcode) throws IOException {
@@ -115,8 +118,8 @@ class RebuildTest {
             site.archive();
             site.release(files);
             List<CartridgeRecord> before =
-                    site.stores().getFirst().tape().cartridges().all();
-            TapeSettings settings = site.stores().getFirst().tape().settings();
+                    TapeStores.data(site.stores().getFirst()).cartridges().all();
+            TapeSettings settings = TapeStores.data(site.stores().getFirst()).settings();
             CatalogState latest = states().getLast();
 
             losePlaces();
@@ -133,8 +136,9 @@ class RebuildTest {
                             "newer than that state: 0 files")
                     .doesNotContain("not seen");
 
-            assertThat(site.stores().getFirst().tape().cartridges().all()).isEqualTo(before);
-            assertThat(site.stores().getFirst().tape().settings()).isEqualTo(settings);
+            assertThat(TapeStores.data(site.stores().getFirst()).cartridges().all())
+                    .isEqualTo(before);
+            assertThat(TapeStores.data(site.stores().getFirst()).settings()).isEqualTo(settings);
             assertThat(states().getLast()).isEqualTo(latest);
             files.add(site.create("later", 10));
             site.archive();
@@ -154,9 +158,7 @@ class RebuildTest {
             site.create("file", 10);
             site.archive();
             String a = record("A0").label().store();
-            String b = site.stores()
-                    .getLast()
-                    .tape()
+            String b = TapeStores.data(site.stores().getLast())
                     .cartridges()
                     .get("B0")
                     .label()
@@ -178,7 +180,9 @@ class RebuildTest {
             site.addStore("A", 2, 20 * MIB, SMALL);
             site.create("early", 10);
             site.archive();
-            site.stores().getFirst().tape().cartridges().retire(record("A0").label());
+            TapeStores.data(site.stores().getFirst())
+                    .cartridges()
+                    .retire(record("A0").label());
             site.create("late", 10);
             site.archive();
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.stage.BulkStage;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
@@ -99,8 +99,8 @@ class SharedDriveTest {
     /** On return the lock has just become free. */
     private static Future<Long> stageWhileLocked(TapeFixture site, long ino) throws Exception {
         FutureTask<Long> command = new FutureTask<>(() -> {
-            Sources sources = new Sources(site.volume, site.stores(), false);
-            try (BulkStage stage = new BulkStage(site.volume, sources, site.host, site.log)) {
+            try (BulkStage stage =
+                    new BulkStage(TestContexts.of(site.volume, site.stores(), site.host, site.log), false)) {
                 stage.add(ino, null);
                 return stage.finish();
             }

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
@@ -40,6 +41,7 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
@@ -244,7 +246,7 @@ public final class TapeFixture {
     private Agent agent(int node, boolean once, Agent.Opener opener, Host on) throws IOException {
         AgentOptions options = new AgentOptions(
                 "/volume", new ReleasePolicy(-1, 101, 101, 0), stageOnly, once, false, 1, 2, 5000, 1000, 60_000, 0);
-        return new Agent(stores(), options, on, log, opener, access(node));
+        return new Agent(TestContexts.named(stores()), options, on, log, opener, TapeWork.of(access(node)));
     }
 
     /** As {@code archive run --once}. */
@@ -337,7 +339,7 @@ public final class TapeFixture {
 
     /** With all checks of the agent. */
     public Releaser.Outcome tryRelease(long ino) throws FsException, IOException {
-        return new Releaser(volume, stores(), _ -> false, host.clock(), log, () -> false, false)
+        return new Releaser(TestContexts.of(volume, stores(), host, log), _ -> false, false)
                 .release(ino, 0)
                 .outcome();
     }

@@ -25,6 +25,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -55,7 +56,7 @@ class TapeStoreTest {
                     site.create("b/c/large", 41 * MIB + 7));
             site.archive();
             site.release(files);
-            assertThat(site.stores().getFirst().tape().pieces(site.origin(files.getLast(), 0)))
+            assertThat(TapeStores.data(site.stores().getFirst()).pieces(site.origin(files.getLast(), 0)))
                     .extracting(piece -> piece.address().barcode())
                     .contains("A0", "A1");
 
@@ -79,9 +80,7 @@ class TapeStoreTest {
             site.create("y/z/1", 10);
             site.create("x/1", 10);
             site.archive();
-            assertThat(site.stores()
-                            .getFirst()
-                            .tape()
+            assertThat(TapeStores.data(site.stores().getFirst())
                             .archive(site.origin(first, 0))
                             .members())
                     .filteredOn(member -> member.file().kind() == SourceFile.Kind.USER)
@@ -150,7 +149,7 @@ class TapeStoreTest {
             site.start(1);
             assertThat(site.read(1, halves)).isEqualTo("right");
             assertThat(site.read(1, lost)).isEqualTo("EIO");
-            assertThat(site.stores().getFirst().tape().cartridges().all())
+            assertThat(TapeStores.data(site.stores().getFirst()).cartridges().all())
                     .extracting(CartridgeRecord::state)
                     .containsExactly(CartridgeRecord.State.SUSPECT);
             assertThat(site.tryRelease(online)).isNotEqualTo(Releaser.Outcome.RELEASED);
@@ -158,8 +157,9 @@ class TapeStoreTest {
     }
 
     private static void damage(TapeFixture site, long ino, int store, long offset) throws Exception {
-        TapePiece piece =
-                site.stores().get(store).tape().pieces(site.origin(ino, store)).getFirst();
+        TapePiece piece = TapeStores.data(site.stores().get(store))
+                .pieces(site.origin(ino, store))
+                .getFirst();
         site.cartridges
                 .get(piece.address().barcode())
                 .damage(piece.archive().position() + (piece.address().offset() + offset) / (64 << 10));

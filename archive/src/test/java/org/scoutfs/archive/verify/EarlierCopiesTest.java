@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
@@ -191,11 +192,8 @@ class EarlierCopiesTest {
 
     private String run(long budget, boolean restoreCold) throws Exception {
         ScheduledVerification run = new ScheduledVerification(
-                f.volume,
+                TestContexts.of(f.volume, f.stores(), f.clock, f.log),
                 f.storage.open(),
-                f.sources(),
-                f.clock,
-                f.log,
                 new ScheduledVerification.Options(budget, 0, null, restoreCold, false));
         return run.run() + " " + run.summary();
     }

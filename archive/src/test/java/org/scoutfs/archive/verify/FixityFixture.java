@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
@@ -27,7 +28,6 @@ import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.CommittedChanges;
@@ -129,8 +129,8 @@ final class FixityFixture implements AutoCloseable {
         new Prune(volume, packed, node.host, log, new PruneOptions(0, 0, false)).run();
     }
 
-    Sources sources() {
-        return new Sources(volume, List.of(packed, plain), false);
+    List<ArchiveStore> stores() {
+        return List.of(packed, plain);
     }
 
     /** As an agent that is started, makes one pass and ends. @return how many files are left */
@@ -138,17 +138,8 @@ final class FixityFixture implements AutoCloseable {
         volume.sync();
         History history = new History(volume, store, node.host);
         history.begin();
-        Staging staging = new Staging(volume, sources(), clock, log, () -> false);
-        try (Archiver archiver = new Archiver(
-                volume,
-                store,
-                history,
-                staging,
-                new CopyOptions(0, true, 1),
-                new SameThread(),
-                clock,
-                log,
-                () -> false)) {
+        Staging staging = new Staging(TestContexts.of(volume, stores(), clock, log));
+        try (Archiver archiver = new Archiver(staging, store, history, new CopyOptions(0, true, 1), new SameThread())) {
             long left = archiver.pass(false);
             history.confirmPosition(true);
             return left;
@@ -166,7 +157,7 @@ final class FixityFixture implements AutoCloseable {
     }
 
     Verifier verifier(ArchiveStore store, boolean repair) throws Exception {
-        return new Verifier(volume, store, sources(), clock, log, repair);
+        return new Verifier(TestContexts.of(volume, stores(), clock, log), store, repair);
     }
 
     @Override

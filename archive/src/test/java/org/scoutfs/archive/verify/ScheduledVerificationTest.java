@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -71,7 +72,8 @@ class ScheduledVerificationTest {
     }
 
     private boolean run(ScheduledVerification.Options options) throws Exception {
-        return new ScheduledVerification(f.volume, f.storage.open(), f.sources(), clock, f.log, options).run();
+        return new ScheduledVerification(TestContexts.of(f.volume, f.stores(), clock, f.log), f.storage.open(), options)
+                .run();
     }
 
     private VerifyRound round(Part part) throws IOException {
@@ -215,11 +217,8 @@ class ScheduledVerificationTest {
             ArchiveStore store = f.storage.open();
 
             ScheduledVerification compared = new ScheduledVerification(
-                    f.volume,
+                    TestContexts.of(f.volume, f.stores(), clock, f.log),
                     store,
-                    f.sources(),
-                    clock,
-                    f.log,
                     new ScheduledVerification.Options(ALL, 0, null, false, true));
             assertThat(compared.run()).isTrue();
             assertThat(compared.summary()).contains("damaged or missing 0", "made anew 0", "rewritten, not verified 5");

@@ -76,10 +76,7 @@ class CartridgeJobsTest {
                 writeFile(drive);
             });
             unfit.get(3).setWriteProtected(true);
-            bench.new Program("host1")
-                    .stores
-                    .getLast()
-                    .tape()
+            TapeStores.data(bench.new Program("host1").stores.getLast())
                     .cartridges()
                     .put(CartridgeRecord.of(label("other", "A5")));
             List<Integer> sizes = unfit.stream().map(SimulatedCartridge::size).toList();
@@ -168,10 +165,7 @@ class CartridgeJobsTest {
         bench.run(List.of("warm", "other"), () -> {
             bench.insert("A1");
             bench.insert("B1");
-            bench.new Program("host1")
-                    .stores
-                    .getLast()
-                    .tape()
+            TapeStores.data(bench.new Program("host1").stores.getLast())
                     .cartridges()
                     .put(CartridgeRecord.of(label("other", "B1")));
             TapeStores.data(bench.store())

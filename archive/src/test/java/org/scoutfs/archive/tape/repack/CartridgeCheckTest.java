@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -111,7 +112,7 @@ class CartridgeCheckTest {
     private Verifier verify(int store, boolean repair) throws Exception {
         List<ArchiveStore> stores = site.stores();
         Verifier verifier =
-                new Verifier(site.volume, stores.get(store), jobs.sources(stores), site.host.clock(), site.log, repair);
+                new Verifier(TestContexts.of(site.volume, stores, site.host, site.log), stores.get(store), repair);
         verifier.verifyAll();
         verifier.finish();
         return verifier;
@@ -128,11 +129,8 @@ class CartridgeCheckTest {
             site.pause(200);
             ScheduledVerification.Options options = new ScheduledVerification.Options(MIB, 0, 100L, true, true);
             assertThat(new ScheduledVerification(
-                                    site.volume,
+                                    TestContexts.of(site.volume, site.stores(), site.host, site.log),
                                     jobs.store(),
-                                    jobs.sources(site.stores()),
-                                    site.host.clock(),
-                                    site.log,
                                     options)
                             .run())
                     .isTrue();

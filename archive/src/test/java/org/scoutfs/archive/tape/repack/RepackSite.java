@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -81,7 +81,7 @@ final class RepackSite {
         List<String> lines = new ArrayList<>();
         try (Libraries libraries = new Libraries(stores, site.access(0), site.host, site.log::info)) {
             library = libraries.of(stores.getFirst());
-            Staging staging = new Staging(site.volume, sources(stores), site.host.clock(), site.log, () -> false);
+            Staging staging = new Staging(TestContexts.of(site.volume, stores, site.host, site.log));
             JobContext job = new JobContext(
                     new JobSite(stores, libraries, site.host, withVolume ? staging : null, JobKinds.ALL, lines::add),
                     stores.getFirst(),
@@ -112,10 +112,6 @@ final class RepackSite {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "\n" + site.lines, e);
         }
-    }
-
-    Sources sources(List<ArchiveStore> stores) {
-        return new Sources(site.volume, stores, false);
     }
 
     ArchiveStore store() throws IOException {

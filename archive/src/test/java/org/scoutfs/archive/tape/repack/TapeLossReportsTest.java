@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -41,7 +42,9 @@ class TapeLossReportsTest {
 
     private String explain(long ino) throws Exception {
         Explainer explainer = new Explainer(
-                site.volume, site.stores(), _ -> false, new AgentDefaults(0, -1, 101), site.host.clock(), site.log);
+                TestContexts.of(site.volume, site.stores(), site.host, site.log),
+                _ -> false,
+                new AgentDefaults(0, -1, 101));
         Asker root = new Asker(0, 0, Set.of(), true, ino, List.of(), Set.of(), List.of());
         Explanation answer = Explanation.decode(explainer.answer(root, new byte[0]));
         return answer.copies() + " of " + answer.wanted() + ", " + answer.text();

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.status;
+package org.scoutfs.archive.tape.kind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,17 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.rules.AgentDefaults;
-import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.rules.RuledFile;
-import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.Explanation;
+import org.scoutfs.archive.status.Obstacles;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.JobSite;
-import org.scoutfs.archive.tape.kind.TapeOutlook;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.tape.sim.SimulatedLibrary;
@@ -43,20 +45,18 @@ class TapeProgressTest {
     }
 
     private @Nullable LibraryReport report() throws IOException {
-        List<Map<String, String>> statuses = store().statuses().list().stream()
-                .map(AgentStatuses.Status::values)
-                .toList();
-        return TapeProgress.of(statuses, site.host.clock().wallTime().seconds()).library();
+
+        return TapeProgress.of(ArchiveProgress.reportOfArchiver(
+                        store(), site.host.clock().wallTime().seconds()))
+                .library();
     }
 
     private String explain(long ino) throws Exception {
         AgentDefaults defaults = AgentDefaults.read(site.volume);
-        RuledFile file = RuleBook.of(site.volume, site.log).find(ino);
+        FileStatus file = new FileStatuses(TestContexts.of(site.volume, site.stores(), site.host, site.log)).read(ino);
         long now = site.host.clock().wallTime().seconds();
         Obstacles none = new Obstacles(Set.of(), Set.of(), Long.MAX_VALUE);
-        return new TapeOutlook(file, Explanation.of(file, site.stores(), none, defaults, now), now)
-                .explain(site.stores())
-                .text();
+        return Explanation.of(file, site.stores(), none, defaults, now).text();
     }
 
     private String command(String kind, String... arguments) throws Exception {

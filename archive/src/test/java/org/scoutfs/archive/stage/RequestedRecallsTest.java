@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.store.Place;
@@ -24,7 +24,7 @@ import org.scoutfs.bulk.QueueLength;
 import org.scoutfs.format.FailureMark;
 
 /** The requests of users on a simulated mount. */
-class StageQueueTest {
+class RequestedRecallsTest {
     private static final int ALICE = 1000;
     /** Beyond the signed numbers. */
     private static final int BOB = -2;
@@ -40,8 +40,9 @@ class StageQueueTest {
     }
 
     private void use(Staging staging) {
-        stager = new ProgramRecalls(staging, new SameThread());
-        queue = new RequestedRecalls(staging, stager, new SameThread(), 1, () -> true);
+        RecallQueue shared = TestContexts.queue(staging);
+        stager = new ProgramRecalls(shared, true);
+        queue = new RequestedRecalls(shared, () -> true);
     }
 
     @Test
@@ -185,7 +186,7 @@ class StageQueueTest {
         f.run(() -> {
             List<Long> files = f.released(2, 100);
             AtomicInteger asked = new AtomicInteger();
-            queue = new RequestedRecalls(f.staging, stager, new SameThread(), 1, () -> asked.incrementAndGet() > 1);
+            queue = new RequestedRecalls(TestContexts.queue(f.staging), () -> asked.incrementAndGet() > 1);
             assertThat(queue.round()).isFalse();
             assertThat(asked).hasValue(0);
 

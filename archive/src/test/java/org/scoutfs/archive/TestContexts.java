@@ -1,0 +1,73 @@
+package org.scoutfs.archive;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import org.scoutfs.archive.agent.Agent;
+import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.agent.AgentStores;
+import org.scoutfs.archive.agent.Devices;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.RecallLane;
+import org.scoutfs.archive.stage.RecallQueue;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.host.HostRandom;
+
+/** Makes what the parts of the archive need from what a test has. */
+public final class TestContexts {
+    private static final Host SYSTEM = Host.system();
+
+    private TestContexts() {}
+
+    public static ArchiveContext of(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log) {
+        return new ArchiveContext(volume, StoreSet.of(stores, host), log);
+    }
+
+    /** As the other, with real threads. */
+    public static ArchiveContext of(Volume volume, List<ArchiveStore> stores, HostClock clock, AgentLog log) {
+        return of(volume, stores, host(clock), log);
+    }
+
+    /** Returns a host with some clock, real threads, and random numbers that repeat. */
+    public static Host host(HostClock clock) {
+        Random random = new Random(1);
+        return (Host) Proxy.newProxyInstance(
+                Host.class.getClassLoader(), new Class<?>[] {Host.class}, (_, method, _) -> switch (method.getName()) {
+                    case "clock" -> clock;
+                    case "random" -> (HostRandom) random::nextLong;
+                    case "threads" -> SYSTEM.threads();
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+    }
+
+    /** Returns a queue with one place for requests, whose work runs on the thread of the caller. */
+    public static RecallQueue queue(Staging staging) {
+        return queue(staging, new SameThread());
+    }
+
+    public static RecallQueue queue(Staging staging, Executor threads) {
+        return new RecallQueue(staging, threads, new RecallQueue.Places(1, 1), RecallLane.NONE);
+    }
+
+    /** Names stores in directories to an agent. They stay usable when it closes them. */
+    public static AgentStores named(List<ArchiveStore> stores) {
+        return new AgentStores(stores.stream().map(ArchiveStore::location).toList(), place -> stores.stream()
+                .filter(store -> store.location().equals(place))
+                .findFirst()
+                .orElseThrow(() -> new IOException(place + " is not mounted")));
+    }
+
+    /** Returns an agent without drives. */
+    public static Agent agent(
+            List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Agent.Opener opener) {
+        return new Agent(named(stores), options, host, log, opener, (_, _, _) -> Devices.NONE);
+    }
+}

@@ -105,7 +105,7 @@ public final class AgentFixture {
     public Archiver archiver(ArchiveStore store, List<ArchiveStore> all, CopyOptions options)
             throws FsException, IOException {
         History before = histories.get(store.id());
-        if (before != null && before.isBegun()) {
+        if (before != null && before.isBegun() && before.position().equals(store.position())) {
             // the agent before has ended in order
             before.confirmPosition(true);
         }

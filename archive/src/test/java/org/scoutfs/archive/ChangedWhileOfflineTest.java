@@ -449,11 +449,11 @@ class ChangedWhileOfflineTest {
     }
 
     private Staging staging(Volume on, boolean acceptOlder) {
-        return new Staging(TestContexts.of(on, stores, clock, log), acceptOlder);
+        return new Staging(TestContexts.of(on, stores, node.host, log), acceptOlder);
     }
 
     private Releaser releaser() {
-        return new Releaser(TestContexts.of(volume, stores, clock, log), ino -> false, false);
+        return new Releaser(TestContexts.of(volume, stores, node.host, log), ino -> false, false);
     }
 
     private void release() throws Exception {
@@ -470,7 +470,7 @@ class ChangedWhileOfflineTest {
 
     /** @return how many files are damaged */
     private long verify(ArchiveStore store, boolean repair) throws Exception {
-        Verifier verifier = new Verifier(TestContexts.of(volume, stores, clock, log), store, repair);
+        Verifier verifier = new Verifier(TestContexts.of(volume, stores, node.host, log), store, repair);
         verifier.verify(file.ino());
         return verifier.damaged();
     }

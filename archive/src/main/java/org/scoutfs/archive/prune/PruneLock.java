@@ -41,7 +41,7 @@ public final class PruneLock implements AutoCloseable {
         if (held == null) {
             throw new FsException(
                     Errno.EBUSY,
-                    "another prune, or a retire, works on the store " + store.location() + ": wait until it has ended");
+                    "another prune works on the store " + store.location() + ", or a retire: wait until it has ended");
         }
         return new PruneLock(store, held);
     }

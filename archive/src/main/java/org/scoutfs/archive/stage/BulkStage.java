@@ -159,8 +159,8 @@ public final class BulkStage implements AutoCloseable {
         Map<Long, RecallResult> results = new ConcurrentHashMap<>();
         queue.request(offline, 0, (ino, _, result) -> results.put(ino, result));
         while (results.size() < offline.size()) {
-            queue.await(PROGRESS_NANOS, () -> results.size() == offline.size());
             queue.poll();
+            queue.await(PROGRESS_NANOS, () -> results.size() == offline.size());
             log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
         }

@@ -163,15 +163,14 @@ public final class RecallQueue {
         return job == null && !retries(Priority.PROGRAM).isPaused(ino);
     }
 
-    /** Adds a file that a program waits for at an offset. */
+    /** Adds a file that a program waits for at an offset. It starts with the next {@link #poll}. */
     void recall(OfflineFile file, long offset, int uid, Listener listener) {
         StageJob job = new StageJob(staging, file.ino(), offset);
         recalled.put(file.ino(), job);
         enqueue(List.of(new Queued(new Piece(List.of(file), job), uid, Priority.PROGRAM, listener, true)), false);
-        poll();
     }
 
-    /** Adds requested files. They are staged in the order of the store. */
+    /** Adds requested files. From the next {@link #poll} on they are staged in the order of the store. */
     void request(List<OfflineFile> files, int uid, Listener listener) {
         List<OfflineFile> own = new ArrayList<>();
         for (OfflineFile file : files) {
@@ -190,7 +189,6 @@ public final class RecallQueue {
                         .map(piece -> new Queued(piece, uid, Priority.REQUEST, listener, true))
                         .toList(),
                 false);
-        poll();
     }
 
     /** A small file needs no job to find out which medium it begins on. */

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -144,9 +145,10 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
 
     private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> due) throws FsException {
         Part again = Part.of(volume, List.copyOf(position.again()));
+        Set<Long> byRule = new LinkedHashSet<>(due);
+        byRule.removeAll(position.again());
         List<Long> inos = Stream.concat(
-                        due.stream().filter(ino -> !position.again().contains(ino)), changed(volume, position).stream())
-                .distinct()
+                        byRule.stream(), changed(volume, position).stream().filter(ino -> !byRule.contains(ino)))
                 .toList();
         Part changed = Part.of(volume, inos);
         long files =

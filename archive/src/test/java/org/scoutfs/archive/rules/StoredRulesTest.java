@@ -137,7 +137,7 @@ class StoredRulesTest {
         files = "{a,b,c,d,e}{a,b,c,d}{a,b,c,d}{a,b,c,d}" | more than 256 alternatives
         path = "/{a/b,c}"               | line 3: path: '{a' has a { without a } in the same name
         owner = "bob"                   | line 3: owner: there is no user 'bob'
-        stores = ["/mnt/other"]         | line 3: stores: '/mnt/other' is none of the stores
+        stores = ["/mnt/other"]         | line 3: stores: '/mnt/other' is no store of the volume
         stores = []                     | line 3: stores: the list is empty
         archive = "no"                  | line 3: archive: expected true or false
         release_after = "3M"            | line 3: release_after:

@@ -73,16 +73,22 @@ class RequestedRecallsTest {
             for (int i = 0; i < 70; i++) {
                 many.addAll(f.released(1, 100));
             }
+            List<String> packs = new ArrayList<>();
+            for (long ino : many) {
+                packs.add(f.place(ino).object());
+            }
+            packs.sort(null);
             List<Long> one = f.released(1, 100);
             f.request(ALICE, many.reversed());
             f.request(BOB, one);
 
             assertThat(queue.round()).isTrue();
 
+            List<String> reads = new ArrayList<>(f.storage.reads);
+            assertThat(reads.remove(1)).isEqualTo(f.place(one.getFirst()).object());
+            assertThat(reads).containsExactlyElementsOf(packs);
             assertThat(f.online(one)).isEqualTo(one);
-            assertThat(f.online(many)).hasSize(64);
-            assertThat(f.storage.reads.subList(0, 64)).isSorted();
-            assertThat(queue.round()).isTrue();
+            assertThat(f.online(many)).isEqualTo(many);
             assertThat(f.queued()).isEmpty();
         });
     }

@@ -192,7 +192,7 @@ class EarlierCopiesTest {
 
     private String run(long budget, boolean restoreCold) throws Exception {
         ScheduledVerification run = new ScheduledVerification(
-                TestContexts.of(f.volume, f.stores(), f.clock, f.log),
+                TestContexts.of(f.volume, f.stores(), f.node.host, f.log),
                 f.storage.open(),
                 new ScheduledVerification.Options(budget, 0, null, restoreCold, false));
         return run.run() + " " + run.summary();

@@ -138,7 +138,7 @@ final class FixityFixture implements AutoCloseable {
         volume.sync();
         History history = new History(volume, store, node.host);
         history.begin();
-        Staging staging = new Staging(TestContexts.of(volume, stores(), clock, log));
+        Staging staging = new Staging(TestContexts.of(volume, stores(), node.host, log));
         try (Archiver archiver = new Archiver(staging, store, history, new CopyOptions(0, true, 1), new SameThread())) {
             long left = archiver.pass(false);
             history.confirmPosition(true);
@@ -157,7 +157,7 @@ final class FixityFixture implements AutoCloseable {
     }
 
     Verifier verifier(ArchiveStore store, boolean repair) throws Exception {
-        return new Verifier(TestContexts.of(volume, stores(), clock, log), store, repair);
+        return new Verifier(TestContexts.of(volume, stores(), node.host, log), store, repair);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Errno;
 
 /** Who waits gets what was archived, or an error when that is lost, or goes on waiting. */
-class StagerTest {
+class ProgramRecallsTest {
     private static final int PART_BLOCKS = PART / FakeVolume.BLOCK;
 
     @TempDir
@@ -115,7 +115,8 @@ class StagerTest {
         assertThat(f.log.get(AgentCount.STAGES_PUT_OFF)).isEqualTo(1);
         Files.delete(f.root);
         Files.move(away, f.root);
-        assertThat(stager.serve()).as("not at once again").isZero();
+        stager.serve();
+        assertThat(f.volume.waiting).as("not at once again").hasSize(1);
         f.clock.pass(5);
         stager.serve();
         assertThat(f.volume.inode(ino).bytes).isEqualTo(contents);
@@ -129,8 +130,8 @@ class StagerTest {
         ProgramRecalls stager = f.stager();
         stager.serve();
         assertThat(f.volume.waiting).hasSize(1);
-        assertThat(f.lines.toString()).contains("no space on the data device");
-        assertThat(f.log.troubles().lines()).startsWith("staging_problem ").contains("no space on the data device");
+        assertThat(f.lines.toString()).contains("the volume has no space for it");
+        assertThat(f.log.troubles().lines()).startsWith("staging_problem ").contains("the volume has no space for it");
         f.volume.stageFails = null;
         f.clock.pass(5);
         stager.serve();

@@ -21,6 +21,8 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.agent.AgentStores;
+import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -30,6 +32,7 @@ import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.status.Obstacles;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -41,28 +44,29 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.mount.Cluster;
 import org.scoutfs.vfs.Vfs;
 
 /** A real agent with two stores on one simulated host, and a user on another. */
-final class RuledVolume implements AutoCloseable {
-    static final long TAPE = 7;
-    static final long DISK = 8;
+public final class RuledVolume implements AutoCloseable {
+    public static final long TAPE = 7;
+    public static final long DISK = 8;
 
-    final StringWriter lines = new StringWriter();
-    final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
-    final Cluster cluster = new Cluster(1, 1);
-    final List<ArchiveStore> stores;
-    final Vfs vfs;
-    final Volume volume;
+    public final StringWriter lines = new StringWriter();
+    public final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
+    public final Cluster cluster = new Cluster(1, 1);
+    public final List<ArchiveStore> stores;
+    public final Vfs vfs;
+    public final Volume volume;
 
     private final Cluster.Node node = cluster.member(0);
     private @Nullable Agent agent;
     private volatile boolean running;
     private long ids;
 
-    RuledVolume(Path directory) throws Exception {
+    public RuledVolume(Path directory) throws Exception {
         Cluster.Node user = cluster.client();
         cluster.mountAll(List.of(node, user));
         vfs = user.vfs();
@@ -73,38 +77,58 @@ final class RuledVolume implements AutoCloseable {
                 ArchiveStore.open(directory.resolve("tape"), 1), ArchiveStore.open(directory.resolve("disk"), 1));
     }
 
-    HostClock clock() {
+    public HostClock clock() {
         return node.host.clock();
     }
 
-    long now() {
+    public long now() {
         return node.host.clock().wallTime().seconds();
     }
 
-    void pause(long seconds) throws InterruptedException {
+    public void pause(long seconds) throws InterruptedException {
         node.host.clock().sleep(TimeUnit.SECONDS.toNanos(seconds));
     }
 
     /** Fails after ten simulated minutes. */
-    void await(String what, Callable<Boolean> condition) throws Exception {
+    public void await(String what, Callable<Boolean> condition) throws Exception {
         for (int second = 0; !condition.call(); second++) {
             assertThat(second).as("%s\n%s", what, lines).isLessThan(600);
             pause(1);
         }
     }
 
-    Agent agent(ReleasePolicy policy, List<ArchiveStore> with, boolean once, boolean dryRun) {
+    public Agent agent(ReleasePolicy policy, List<ArchiveStore> with, boolean once, boolean dryRun) {
         AgentOptions options = new AgentOptions("/volume", policy, false, once, dryRun, 1, 1, 5000, 1000, 20_000, 0);
         return TestContexts.agent(
                 with, options, node.host, log, _ -> new EmbeddedVolume(node.host, node.get(), cluster.meta::open));
     }
 
-    void start(ReleasePolicy policy) {
+    public void start(ReleasePolicy policy) {
         start(policy, stores);
     }
 
-    void start(ReleasePolicy policy, List<ArchiveStore> with) {
-        Agent started = agent(policy, with, false, false);
+    public void start(ReleasePolicy policy, List<ArchiveStore> with) {
+        start(agent(policy, with, false, false));
+    }
+
+    /** Starts an agent that has its stores and settings from the volume. */
+    public void start(StoreOpener.Places places) {
+        AgentOptions options =
+                new AgentOptions("/volume", Map.of(), false, false, false, 1, 1, 5000, 1000, 20_000, true);
+        start(new Agent(
+                new AgentStores(List.of(), places),
+                options,
+                node.host,
+                log,
+                _ -> new EmbeddedVolume(node.host, node.get(), cluster.meta::open),
+                (_, _, _) -> Devices.NONE));
+    }
+
+    public Host host() {
+        return node.host;
+    }
+
+    private void start(Agent started) {
         agent = started;
         running = true;
         node.host.threads().platform("agent", () -> {
@@ -118,20 +142,20 @@ final class RuledVolume implements AutoCloseable {
         });
     }
 
-    void stop() throws Exception {
+    public void stop() throws Exception {
         if (agent != null) {
             agent.stop();
             await("the agent ends", () -> !running);
         }
     }
 
-    void setRules(String text) throws Exception {
+    public void setRules(String text) throws Exception {
         StoredRules.Names names = new StoredRules.Names(_ -> null, Map.of("tape", TAPE, "disk", DISK)::get);
         StoredRules.write(volume, StoredRules.encode(text.replace(';', '\n'), names, ++ids));
     }
 
     /** Makes those on the way that are missing. */
-    long directory(String path) throws FsException {
+    public long directory(String path) throws FsException {
         long at = Vfs.ROOT_INO;
         for (String name : path.split("/")) {
             if (!name.isEmpty()) {
@@ -142,15 +166,15 @@ final class RuledVolume implements AutoCloseable {
         return at;
     }
 
-    long parent(String path) throws FsException {
+    public long parent(String path) throws FsException {
         return directory(path.substring(0, path.lastIndexOf('/')));
     }
 
-    static byte[] name(String path) {
+    public static byte[] name(String path) {
         return path.substring(path.lastIndexOf('/') + 1).getBytes(UTF_8);
     }
 
-    long create(String path, int size) throws FsException {
+    public long create(String path, int size) throws FsException {
         OpenFile file =
                 vfs.create(CALLER, parent(path), name(path), 0644, Modes.O_RDWR).file();
         vfs.write(file, 0, MemorySegment.ofArray(AgentFixture.bytes(file.ino(), size)), false);
@@ -158,12 +182,12 @@ final class RuledVolume implements AutoCloseable {
         return file.ino();
     }
 
-    void move(String from, String to) throws FsException {
+    public void move(String from, String to) throws FsException {
         vfs.rename(CALLER, parent(from), name(from), parent(to), name(to), 0);
     }
 
     /** Fails unless it has the bytes that {@link #create} gave it. */
-    void read(long ino) throws FsException {
+    public void read(long ino) throws FsException {
         byte[] bytes = new byte[(int) vfs.getattr(ino).size()];
         // on the host of the agent, which serves only that
         try (VolumeFile file =
@@ -175,46 +199,46 @@ final class RuledVolume implements AutoCloseable {
         assertThat(bytes).isEqualTo(AgentFixture.bytes(ino, bytes.length));
     }
 
-    VolumeIndexes indexes() throws FsException {
+    public VolumeIndexes indexes() throws FsException {
         return Objects.requireNonNull(volume.indexes());
     }
 
-    FileFacts facts(long ino) throws FsException {
+    public FileFacts facts(long ino) throws FsException {
         return indexes().facts(List.of(ino), false, VolumeIndexes.Failed.THROW).getFirst();
     }
 
-    void set(long ino, String name, @Nullable String value) throws FsException {
+    public void set(long ino, String name, @Nullable String value) throws FsException {
         indexes().change(List.of(new AttributeChange(ino, name, value)), VolumeIndexes.Failed.THROW);
     }
 
-    void mark(long ino, IndexMark.Kind kind, long high, long low) throws FsException {
+    public void mark(long ino, IndexMark.Kind kind, long high, long low) throws FsException {
         set(ino, new IndexMark(kind, high, low).name(), "");
     }
 
     /** The stores that have its present version. */
-    Set<Long> copies(long ino) throws FsException {
+    public Set<Long> copies(long ino) throws FsException {
         return ArchiveRecord.copies(facts(ino)).stream()
                 .map(ArchiveRecord::store)
                 .collect(Collectors.toSet());
     }
 
-    long online(long ino) throws FsException {
+    public long online(long ino) throws FsException {
         return facts(ino).stat().onlineBlocks();
     }
 
-    void awaitReleased(long ino) throws Exception {
+    public void awaitReleased(long ino) throws Exception {
         await("the release of " + volume.name(ino), () -> online(ino) == 0);
     }
 
-    void awaitCopies(long ino, Long... in) throws Exception {
+    public void awaitCopies(long ino, Long... in) throws Exception {
         await("copies of " + volume.name(ino), () -> copies(ino).equals(Set.of(in)));
     }
 
-    ArchiveContext context() {
+    public ArchiveContext context() {
         return TestContexts.of(volume, stores, node.host, log);
     }
 
-    Explanation explain(long ino) throws FsException {
+    public Explanation explain(long ino) throws FsException {
         ArchiveContext context = context();
         FileStatus file = Objects.requireNonNull(new FileStatuses(context).read(ino));
         return Explanation.of(

@@ -1,0 +1,193 @@
+package org.scoutfs.archive.retire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.stores.StoresFixture.A;
+import static org.scoutfs.archive.stores.StoresFixture.B;
+import static org.scoutfs.archive.stores.StoresFixture.C;
+import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.prune.Prune;
+import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.restore.StoredBytes;
+import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.vfs.Vfs;
+
+/** A store is retired beside a running agent, and is then taken away. */
+@Tag("slow")
+class RetirementTest {
+    private StoresFixture f;
+    private RuledVolume v;
+
+    @BeforeEach
+    void make(@TempDir Path directory) throws Exception {
+        f = new StoresFixture(directory);
+        v = f.v;
+    }
+
+    @AfterEach
+    void close() {
+        f.close();
+    }
+
+    private Retirement.Result retire(long store, long heir) throws Exception {
+        ArchiveContext context = f.context();
+        return new Retirement(
+                        context, context.stores().store(store), context.stores().store(heir))
+                .run();
+    }
+
+    private KnownStore.State state(long store) throws Exception {
+        return ArchiveSettings.read(v.volume).store(store).state();
+    }
+
+    /** Reads a file as it was at some time, as {@code restore --path} does. */
+    private byte[] past(long seconds, long ino) throws Exception {
+        StoreSet stores = f.context().stores();
+        return Catalogs.of(stores, _ -> {}).use(seconds, (catalog, state) -> {
+            ContentsChoice.Choice chosen =
+                    RestorePlan.ofVolume(stores, catalog, state).file(ino);
+            byte[] bytes = new byte[(int) chosen.inode().item().size()];
+            try (StoredBytes stored = new StoredBytes(stores, chosen)) {
+                for (long done = 0; done < bytes.length; ) {
+                    done += stored.read(done, MemorySegment.ofArray(bytes).asSlice(done));
+                }
+            }
+            return bytes;
+        });
+    }
+
+    private void prune(long id, long keepSeconds) throws Exception {
+        try (Stream<Path> all = Files.walk(f.path(id))) {
+            for (Path path : all.toList()) {
+                Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
+            }
+        }
+        assertThat(new Prune(v.volume, f.store(id), v.host(), v.log, new PruneOptions(0, keepSeconds, false))
+                        .run()
+                        .problems())
+                .isZero();
+    }
+
+    private long objects(long id) throws IOException {
+        try (Stream<Path> all = Files.walk(f.path(id).resolve("objects"))) {
+            return all.filter(Files::isRegularFile).count();
+        }
+    }
+
+    @Test
+    void theHeirsHaveThePresentAndThePastUntilThatExpires() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            Map<Long, Integer> deleted = Map.of(v.create("/small", 100), 100, v.create("/large", 2 << 20), 2 << 20);
+            long excluded = v.create("/excluded", 2 << 20);
+            long plain = v.create("/plain", 100);
+            v.awaitCopies(plain, A);
+            v.awaitCopies(excluded, A);
+            f.release(excluded);
+            f.release(plain);
+            long then = f.awaitState(A).unixSeconds();
+            v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name("/small"));
+            v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name("/large"));
+            deleted.keySet().forEach(ino -> v.vfs.forget(ino, 1));
+            v.setRules("[[rule]];files = 'excluded';archive = false");
+            f.awaitState(A);
+
+            for (long[] step : new long[][] {{A, B}, {B, C}}) {
+                f.add(step[1]);
+                assertThat(retire(step[0], step[1]).failed()).isZero();
+                assertThat(state(step[0])).isEqualTo(KnownStore.State.RETIRED);
+                f.switchOff(step[0]);
+                f.awaitState(step[1]);
+                prune(step[1], 86_400);
+                for (Map.Entry<Long, Integer> file : deleted.entrySet()) {
+                    assertThat(past(then, file.getKey())).isEqualTo(AgentFixture.bytes(file.getKey(), file.getValue()));
+                }
+            }
+
+            assertThat(objects(C)).isEqualTo(2);
+            v.stop();
+            v.pause(2);
+            prune(C, 0);
+            assertThat(objects(C)).isOne();
+            assertThat(Inheritance.in(f.store(C))).isEmpty();
+            f.start();
+            v.read(excluded);
+            v.read(plain);
+        });
+    }
+
+    @Test
+    void aDamagedCopyKeepsTheStoreInUseAndTheNextRunCopiesOnlyThat() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            v.setRules("[[rule]];stores = ['tape']");
+            f.start();
+            long sound = v.create("/sound", 2 << 20);
+            long damaged = v.create("/damaged", 2 << 20);
+            for (long file : List.of(sound, damaged)) {
+                v.awaitCopies(file, A);
+                f.release(file);
+            }
+            v.stop();
+            Path object = f.path(A)
+                    .resolve(ArchiveRecord.of(v.facts(damaged), f.store(A))
+                            .place()
+                            .object());
+            byte[] bytes = Files.readAllBytes(object);
+            Files.write(object, new byte[bytes.length]);
+
+            assertThat(retire(A, B))
+                    .extracting(Retirement.Result::copies, Retirement.Result::failed)
+                    .containsExactly(1L, 1L);
+            assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
+            assertThat(v.lines.toString()).contains("cannot copy /damaged");
+
+            Files.write(object, bytes);
+            assertThat(retire(A, B))
+                    .extracting(Retirement.Result::copies, Retirement.Result::failed)
+                    .containsExactly(1L, 0L);
+            f.switchOff(A);
+            f.start();
+            v.read(sound);
+            v.read(damaged);
+        });
+    }
+
+    @Test
+    void anAgentThatDoesNotConfirmStopsIt() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            try (ObjectStorage.Held _ = f.store(A).tryLock()) {
+                assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("an agent still archives");
+            }
+            assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
+        });
+    }
+}

@@ -9,6 +9,7 @@ import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.Setting;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
@@ -55,8 +56,8 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             paramLabel = "TIME",
             converter = Seconds.class,
             description = "Keep earlier states of the volume for this time, with the contents that they need: archive"
-                    + " restore --at can go back as far. Default: --min-age if that is given,"
-                    + " else the volume's setting keep-past.")
+                    + " restore --at can go back as far. Default: the volume's setting keep-past, or"
+                    + " --min-age if that is longer or the volume has no such setting.")
     private @Nullable Long keepStates;
 
     @Option(
@@ -64,15 +65,19 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             description = "Only say which objects would be removed.")
     private boolean dryRun;
 
+    private PruneOptions options(ArchiveSettings settings) {
+        long keepPast = minAge == null
+                ? settings.value(Setting.KEEP_PAST)
+                : Math.max(minAge, settings.values().getOrDefault(Setting.KEEP_PAST, 0L));
+        return new PruneOptions(
+                minAge == null ? MIN_AGE_SECONDS : minAge, keepStates == null ? keepPast : keepStates, dryRun);
+    }
+
     @Override
     public Integer call() throws FsException, IOException {
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, false)) {
-            long keepPast = opened.stores().settings().value(Setting.KEEP_PAST);
-            PruneOptions options = new PruneOptions(
-                    minAge != null ? minAge : MIN_AGE_SECONDS,
-                    keepStates != null ? keepStates : minAge != null ? minAge : keepPast,
-                    dryRun);
+            PruneOptions options = options(opened.stores().settings());
             List<ArchiveStore> stores = opened.stores().all();
             long problems = opened.stores().missing().size();
             Ownership.requireOwner(opened.volume(), stores);

@@ -71,7 +71,7 @@ final class InheritedCopies {
     private long orderedBytes;
 
     /** The copies of one group on their way. */
-    private final class Group implements AutoCloseable {
+    private static final class Group implements AutoCloseable {
         final Map<String, ArchiveRecord> list;
         final Map<Long, FileFacts> files = new HashMap<>();
         final Set<String> presentPacks = new HashSet<>();

@@ -272,7 +272,7 @@ public final class RecallQueue {
                 running.merge(freed, -1, Integer::sum);
                 changed.signalAll();
             }
-            for (Route route : waiting.keySet()) {
+            for (Route route : List.copyOf(waiting.keySet())) {
                 Lane lane = lane(route);
                 if (running.getOrDefault(lane, 0) < places(lane)) {
                     Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route));

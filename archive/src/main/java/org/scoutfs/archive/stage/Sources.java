@@ -145,8 +145,8 @@ public final class Sources {
     private DamagedObjectException noCopy(long ino, VolumeFile file, Set<String> reasons) throws FsException {
         for (KnownStore store : stores.settings().stores()) {
             if (!store.state().isUsable() && hasRecord(ino, file, store.id())) {
-                return new DamagedObjectException("its only copy is in the store " + store.shown() + ", which is "
-                        + store.state().word() + "; 'scoutfs archive store add' takes a store back");
+                return new DamagedObjectException("no store in use has it; a copy is in the store " + store.shown()
+                        + ", which is " + store.state().word() + "; 'scoutfs archive store add' takes a store back");
             }
         }
         return new DamagedObjectException(reasons.isEmpty() ? "no store has a sound copy" : String.join("; ", reasons));

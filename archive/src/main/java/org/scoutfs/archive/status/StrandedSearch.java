@@ -88,7 +88,7 @@ public final class StrandedSearch {
         AgentTroubles troubles = context.log().troubles();
         Set<Long> over = new HashSet<>(reported);
         for (FileStatus file : files) {
-            String text = volume.name(file.ino()) + ": it is only in the store "
+            String text = volume.name(file.ino()) + ": no store in use has it; a copy is in the store "
                     + context.stores().shown(file.offlineCopies().getFirst().store())
                     + ", which the volume no longer uses"
                     + (result.count() > StrandedFiles.MAX_NAMED ? " (one of " + result.count() + " such files)" : "");

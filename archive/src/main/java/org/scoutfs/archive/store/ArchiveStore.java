@@ -338,7 +338,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @return false if the pack is gone, and an agent runs that would not find them in another one
      */
     public boolean rewrite(Map<Place, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
-        return new PackMending(this, sound).run(nowSeconds);
+        return new PackRepair(this, sound).run(nowSeconds);
     }
 
     /**

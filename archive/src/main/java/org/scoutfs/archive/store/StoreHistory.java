@@ -19,7 +19,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
  *
  * <pre>
  * scoutfs-history 1
- * token HEX            random; the volume had it durably before this was written
+ * token HEX.SEQ.TIME   random, and when it was made; the volume had it durably before this was written
  * repair TEXT          the volume's mark of its last repair, or "none"
  * begins N N ...       the numbers of the catalog's states with which the histories after the first begin
  * checks SEQ           up to which seq the objects of records have to be checked; 0 for none

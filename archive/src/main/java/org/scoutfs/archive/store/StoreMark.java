@@ -109,7 +109,7 @@ record StoreMark(int version, long id, long fsid, List<Long> readers, boolean pa
             throw new IOException(
                     storage.location()
                             + " is no archive store, or the store is not mounted there: it has no file 'store'"
-                            + " (`scoutfs archive init' makes a new one)",
+                            + " (mount it; 'scoutfs archive store add' makes a new one)",
                     e);
         } catch (AccessDeniedException e) {
             throw StoreAccess.refused(storage.location(), e);

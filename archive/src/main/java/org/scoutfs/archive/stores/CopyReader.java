@@ -67,6 +67,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
             this.copy = copy;
         }
 
+        @SuppressWarnings("MustBeClosedChecker") // release closes it
         MemorySegment buffer(long bytes) {
             if (arena == null) {
                 arena = Arena.ofShared();

@@ -13,7 +13,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * Puts sound contents at places in a pack that are damaged or gone, so that the records which name those places are
  * true again. One thread.
  */
-final class PackMending {
+final class PackRepair {
     private final ArchiveStore store;
     private final ObjectStorage storage;
     private final String pack;
@@ -21,7 +21,7 @@ final class PackMending {
     private final SortedMap<Long, PackWriter.Encoded> copies = new TreeMap<>();
 
     /** @param sound by the places that records name, all of them in one pack */
-    PackMending(ArchiveStore store, Map<Place, PackWriter.Encoded> sound) {
+    PackRepair(ArchiveStore store, Map<Place, PackWriter.Encoded> sound) {
         this.store = store;
         this.storage = store.storage();
         this.pack = sound.keySet().iterator().next().object();

@@ -77,12 +77,10 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                 ArchiveStore store = require(opened, known);
                 ArchiveStore heir = heir(stores, opened, known);
                 log.plain("copying from " + known.shown() + " to " + opened.shown(heir.id()));
-                Retirement.Result result;
-                try (OwnFetcher _ = TapeStores.is(store)
-                        ? new OwnFetcher(List.of(store), TapeAccess.ofHost(), host, log::problem)
-                        : null) {
-                    result = new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
-                }
+                Retirement retirement = new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir);
+                Retirement.Result result = TapeStores.is(store)
+                        ? retirement.run(() -> new OwnFetcher(List.of(store), TapeAccess.ofHost(), host, log::problem))
+                        : retirement.run();
                 log.plain(
                         "copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
                                 + "; the past has " + Counted.of(result.states(), "state"));

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.retire;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,12 @@ public final class Retirement {
      */
     public record Result(long copies, long bytes, int states, long failed) {}
 
+    /** Has the media of a store loaded until it is closed, where no agent does that. */
+    @FunctionalInterface
+    public interface Loader {
+        Closeable start() throws IOException;
+    }
+
     /** @param context has both stores open */
     public Retirement(ArchiveContext context, ArchiveStore store, ArchiveStore heir) {
         this.context = context;
@@ -64,8 +71,16 @@ public final class Retirement {
         this.inheritance = new Inheritance(heir, store.id());
     }
 
-    /** @throws FsException EBUSY if prune or an agent is in the way */
+    /** As the other, for a store that needs no drives. */
     public Result run() throws FsException, IOException, InterruptedException {
+        return run(() -> () -> {});
+    }
+
+    /**
+     * @param loader may take the lock of the store, so it starts when the agent has confirmed
+     * @throws FsException EBUSY if prune or an agent is in the way
+     */
+    public Result run(Loader loader) throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
         try (ObjectStorage.Held own = lock(store);
                 ObjectStorage.Held heirs = lock(heir)) {
@@ -79,7 +94,9 @@ public final class Retirement {
             long damagedStates = new Catalog(inheritance.storage(), clock)
                     .verify(problem -> log.problem("a state of " + store.location() + " is damaged: " + problem))
                     .size();
-            copyContents(earlier, copies);
+            try (Closeable _ = loader.start()) {
+                copyContents(earlier, copies);
+            }
             for (Inheritance one : earlier) {
                 states += passOn(one);
             }

@@ -48,6 +48,7 @@ public final class AdjustableClock implements HostClock {
     }
 
     @Override
+    @SuppressWarnings("WaitNotInLoop") // the caller has the loop
     public long awaitNanos(Lock lock, Condition condition, long nanos) throws InterruptedException {
         // Threads that ask several stores wait for each other in real time.
         return condition.awaitNanos(nanos);

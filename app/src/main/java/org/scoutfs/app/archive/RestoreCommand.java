@@ -337,7 +337,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         log.plain(
                 made.former.isSecure()
                         ? "the new volume is secure, with a new secret"
-                        : "the new volume is open, as the former was at that time: see 'scoutfs secure'");
+                        : "the new volume is open to any host that reaches it, as the former was at that time:"
+                                + " 'scoutfs secure' changes that");
         log.plain(summary(made.result));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);

@@ -5,13 +5,13 @@ public enum Outcome {
     /** Those that it had in the state. */
     EXACT(""),
     EARLIER_VERSION("the store has only an earlier version of it"),
-    INTERIM("the store has only an interim copy, which was read while the file was in use"),
+    INTERIM("the store has only an interim copy, which was read while the file was in use or lacks its given checksum"),
     EARLIER_FILE("the store has nothing of it, so this is the last file that had its name before"),
     /** Known without reading: the file keeps its records, since the store may be repaired. */
     DAMAGED("its copy in the store is damaged or missing"),
     /** The file keeps its records, and can be read when that store is back. */
     ABSENT("its contents are in a store that is missing"),
-    UNFILLED("the store had none of its contents yet");
+    UNFILLED("the store had none of its contents yet, or a rule keeps it out of the archive");
 
     private final String text;
 

@@ -94,14 +94,14 @@ public final class Repack {
     private boolean repack(String barcode, Predicate<String> destinations) throws IOException {
         data.forget();
         if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
-            return finish(barcode, "is retired");
+            return finish(barcode, " is retired");
         }
         CartridgeRecord before = Cartridges.record(job, barcode);
         if (before.state() == State.UNSEEN) {
             throw new IOException("what it has is not known: run 'scoutfs tape rebuild' first");
         }
         if (!retire && isFree(before)) {
-            return finish(barcode, "is free");
+            return finish(barcode, " is free");
         }
         Label label = before.label();
         NeededMembers members = new NeededMembers(job, label, destinations);
@@ -126,7 +126,7 @@ public final class Repack {
             job.print(barcode + ": " + copied + "is kept");
             return false;
         }
-        return finish(barcode, copied + giveUp(label, members, readBack));
+        return finish(barcode, ": " + copied + giveUp(label, members, readBack));
     }
 
     /** The warm place may have gone back in time, so the cartridge is asked too. */
@@ -226,11 +226,12 @@ public final class Repack {
         return "is free";
     }
 
+    /** @param what follows the barcode in the last line */
     private boolean finish(String barcode, String what) throws IOException {
         data.removeFormerArchives(barcode);
         ReadBack.forget(store, barcode);
         TapeDamage.removeHealed(store);
-        job.print(barcode + (what.startsWith("is ") ? " " : ": ") + what);
+        job.print(barcode + what);
         return true;
     }
 }

@@ -26,7 +26,7 @@ class ServicesIT {
         #!/bin/bash
         printf '%s|' "$@" > /run/called.new
         mv /run/called.new /run/called
-        [[ $1 == scrub || $2 == verify ]] || exec sleep infinity
+        [[ $1 == scrub || $2 == verify || $2 == prune ]] || exec sleep infinity
         """;
 
     @TempDir
@@ -79,6 +79,22 @@ class ServicesIT {
                         "archive|verify|-p|/run/a|--budget|100G|--every|30d|--max-age|1y|--agent-options|-s|/a|-s|/b|");
         assertThat(started("verify", "/run/b"))
                 .isEqualTo("archive|verify|-p|/run/b|--budget|1T|--agent-options|-s|/c|");
+    }
+
+    @Test
+    void pruneHasItsOwnOptions() throws Exception {
+        configure("archive-run-p", "SCOUTFS_ARCHIVE_OPTIONS=\"-s /c\"\nSCOUTFS_PRUNE_OPTIONS=\"--min-age 2d\"");
+
+        assertThat(started("prune", "/run/p")).isEqualTo("archive|prune|-p|/run/p|--min-age|2d|");
+    }
+
+    @Test
+    void servicesOfTheArchiveNeedNoConfiguration() throws Exception {
+        Files.deleteIfExists(dir.resolve("etc/scoutfs/archive.conf"));
+
+        assertThat(started("archive", "/mnt/bare")).isEqualTo("archive|run|-p|/mnt/bare|");
+        assertThat(started("verify", "/run/bare")).endsWith("|--max-age|1y|--agent-options|");
+        assertThat(started("prune", "/run/bare")).isEqualTo("archive|prune|-p|/run/bare|");
     }
 
     /** A host may be booted with another target than its default one. */

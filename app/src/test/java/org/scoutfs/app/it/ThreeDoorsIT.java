@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.mount.Mount;
+import org.scoutfs.nio.ScoutfsFileSystem;
 
 /**
  * A FUSE mount, this JVM and another one have a volume at the same time. What one changes, the others see as soon as

@@ -67,8 +67,17 @@ final class CopyPlanner {
         return plan;
     }
 
+    /** A mount also opens a file without a name, if a program of its host has that file open. */
     private Result unread(long ino) throws FsException, IOException {
-        return files.withFile(ino, Volume.Access.READ, _ -> files.failed(ino, "its attributes cannot be read"));
+        return files.withFile(ino, Volume.Access.READ, _ -> {
+            List<FsException> failures = new ArrayList<>();
+            boolean nameless =
+                    statuses.facts(List.of(ino), (_, e) -> failures.add(e)).isEmpty() && failures.isEmpty();
+            // It may have got its name just now.
+            return nameless || statuses.read(ino) != null
+                    ? Result.of(Result.Outcome.NAMELESS)
+                    : files.failed(ino, "its attributes cannot be read");
+        });
     }
 
     /** Returns the files that could not be marked. They are copied, since they would never be found again. */

@@ -7,8 +7,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -38,6 +40,9 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
             description = "Name files on the mount, or directories for all files in them.")
     private List<Path> files = List.of();
 
+    /** The files after {@link #withListed}. */
+    private final Set<Path> named = new LinkedHashSet<>();
+
     /** Whether all that was named could be found. */
     private boolean complete = true;
 
@@ -55,8 +60,8 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
      *
      * @return the exit code
      */
-    int runWithoutStore(CommandSpec command, List<Path> named) throws FsException, IOException, InterruptedException {
-
+    int runWithoutStore(CommandSpec command, List<Path> arguments)
+            throws FsException, IOException, InterruptedException {
         return runWithStores();
     }
 
@@ -74,10 +79,16 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         if (isForAll() == !files.isEmpty()) {
             throw new ParameterException(spec.commandLine(), whatToName());
         }
+        named.addAll(withListed(files));
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, needsAllStores())) {
             return run(opened.context()) && complete ? 0 : Failures.FAILED;
         }
+    }
+
+    /** Returns the arguments, to which a command may add a list from standard input. */
+    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
+        return arguments;
     }
 
     /** Whether the stores of the volume take part beside the named ones. */
@@ -103,14 +114,14 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
 
     /** Whether a file was named by itself, and not found in a directory. */
     final boolean isNamed(Path file) {
-        return files.contains(file);
+        return named.contains(file);
     }
 
     /** A name that cannot be found or listed is reported, and the others go on. */
     final void forEachFile(Action action) throws FsException, IOException, InterruptedException {
-        for (Path named : files) {
-            if (!isDirectoryOfVolume(named) || !new SurveyedFiles(action, this::failed).walk(named)) {
-                visit(named, true, action);
+        for (Path path : named) {
+            if (!isDirectoryOfVolume(path) || !new SurveyedFiles(action, this::failed).walk(path)) {
+                visit(path, true, action);
             }
         }
     }
@@ -123,15 +134,16 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
-    private void visit(Path path, boolean named, Action action) throws FsException, IOException, InterruptedException {
+    private void visit(Path path, boolean isNamed, Action action)
+            throws FsException, IOException, InterruptedException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             visitAll(path, action);
-        } else if (named || Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+        } else if (isNamed || Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             long ino;
             try {
                 ino = target.ino(path);
             } catch (FsException e) {
-                if (named && files.size() == 1) {
+                if (isNamed && named.size() == 1) {
                     throw e;
                 }
                 failed(Failures.line(e));

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         description = {
             "Free the space of archived files on the data device.",
             "Without --store, any user can ask the agent to release files that they own or may write, once these are"
-                    + " archived; the FILE - reads paths from standard input.",
+                    + " archived. The FILE - reads paths from standard input.",
             "A file is released only if each store of its rule has a sound copy of its present version: warm copies"
                     + " are read back, cold ones compared by checksum. The exit code is 1 if a file was not released."
         },
@@ -50,9 +50,12 @@ public final class ReleaseCommand extends FilesCommand {
 
     @Override
     void checkOptions() {
-        if (!target().stores().isEmpty()) {
-            requests.requireNone(commandLine());
-        }
+        requests.requireNone(commandLine());
+    }
+
+    @Override
+    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
+        return requests.withListed(arguments);
     }
 
     @Override

@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
         name = "stage",
         description = {
             "Stage files from the archive before programs need them.",
-            "Without --store, any user can request files that they own or may read from the agent; the FILE - reads"
-                    + " paths from standard input. Requests outlive the command.",
+            "Without --store, any user can request files that they own or may read from the agent. Requests outlive"
+                    + " the command. The FILE - reads paths from standard input.",
             "With --store or --all, only tape needs an agent. Cold copies are all ordered at once, and waited for. The"
                     + " exit code is 1 if the archive lacks a part of a file, or a file does not fit."
         },
@@ -61,9 +61,12 @@ public final class StageCommand extends FilesCommand {
 
     @Override
     void checkOptions() {
-        if (!target().stores().isEmpty()) {
-            requests.requireNone(commandLine());
-        }
+        requests.requireNone(commandLine());
+    }
+
+    @Override
+    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
+        return requests.withListed(arguments);
     }
 
     @Override

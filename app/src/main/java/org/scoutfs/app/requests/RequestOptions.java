@@ -3,6 +3,7 @@ package org.scoutfs.app.requests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
@@ -14,7 +15,10 @@ import picocli.CommandLine.ParameterException;
 
 /** {@code archive stage} and {@code archive release} without a store. */
 public final class RequestOptions {
-    private static final List<String> NAMES = List.of("--no-wait", "--cancel", "--null", "--json", "--progress");
+    private static final List<String> NAMES = List.of("--no-wait", "--cancel", "--json", "--progress");
+
+    /** With one of these options a command makes no requests. */
+    private static final List<String> DIRECT = List.of("--store", "--all", "--accept-older", "--dry-run");
 
     @Mixin
     private UserOptions options = new UserOptions();
@@ -25,13 +29,21 @@ public final class RequestOptions {
     @Option(names = "--cancel", description = "Cancel your requests for these files; as root, those of all users.")
     private boolean cancel;
 
-    /** For a command that has been given a store. */
+    /** Refuses the options of requests, for a command that works on the stores itself. */
     public void requireNone(CommandLine command) {
         for (String name : NAMES) {
             if (command.getParseResult().hasMatchedOption(name)) {
-                throw new ParameterException(command, name + " is for requests to the agent: leave out --store");
+                String others = DIRECT.stream()
+                        .filter(command.getParseResult()::hasMatchedOption)
+                        .collect(Collectors.joining(" and "));
+                throw new ParameterException(command, name + " is for requests to the agent: leave out " + others);
             }
         }
+    }
+
+    /** Returns the files, with the paths from standard input in the place of {@code -}. */
+    public List<Path> withListed(List<Path> files) throws FsException, IOException {
+        return options.paths(files.stream().map(NameText::of).toList());
     }
 
     /**

@@ -1,9 +1,12 @@
 package org.scoutfs.app.requests;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +30,13 @@ public final class UserOptions {
 
     UserReport report(CommandLine command, String atSignal) {
         return new UserReport(command, json, progress, atSignal);
+    }
+
+    /** Returns the arguments, with the paths from standard input in the place of {@code -}. */
+    List<Path> paths(List<String> arguments) throws FsException, IOException {
+        List<Path> paths = new ArrayList<>();
+        PathInput.forEachTree(arguments, nul, System.in, path -> paths.add(NameText.path(path)));
+        return paths;
     }
 
     void run(List<String> arguments, UserFiles files) throws FsException, IOException {

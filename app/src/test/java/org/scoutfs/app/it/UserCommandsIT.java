@@ -210,8 +210,9 @@ class UserCommandsIT {
     @Test
     void optionsOfTheOtherFormAreRefused() throws Exception {
         assertThat(shell("", """
-            scoutfs archive release --dry-run open/public || echo "exit $?"
+            scoutfs archive release --dry-run --cancel open/public || echo "exit $?"
             scoutfs archive stage --cancel --store /nowhere later || echo "exit $?"
-            """)).containsSubsequence("--store", "exit 64", "leave out --store", "exit 64");
+            """))
+                .containsSubsequence("leave out --dry-run", "exit 64", "leave out --store", "exit 64");
     }
 }

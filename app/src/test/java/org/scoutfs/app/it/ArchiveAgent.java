@@ -49,14 +49,21 @@ final class ArchiveAgent implements AutoCloseable {
                 mountPoint, directory.resolve("store").toString(), directory.resolve("agent.log"), Map.of());
     }
 
+    /** For the stores that the volume knows. */
+    static ArchiveAgent withoutStore(Path mountPoint, Path log) {
+        return new ArchiveAgent(mountPoint, "", log, Map.of());
+    }
+
     /** Another one for the same store. */
     ArchiveAgent onMount(Path other) {
         return new ArchiveAgent(other, store, log.resolveSibling("agent-" + other.getFileName() + ".log"), environment);
     }
 
     private List<String> words(String command, String... more) {
-        List<String> words =
-                new ArrayList<>(List.of("archive", command, "-p", mountPoint.toString(), "--store", store));
+        List<String> words = new ArrayList<>(List.of("archive", command, "-p", mountPoint.toString()));
+        if (!store.isEmpty()) {
+            words.addAll(List.of("--store", store));
+        }
         words.addAll(List.of(more));
         return words;
     }

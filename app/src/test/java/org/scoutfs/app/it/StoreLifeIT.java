@@ -1,0 +1,385 @@
+package org.scoutfs.app.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.CommandJvm;
+import org.scoutfs.app.InProcess;
+
+/**
+ * One volume adds, retires, omits and loses stores, and is restored from them. No command needs {@code --store}. The
+ * tests are the steps of one story on one mount, so each needs those before it.
+ */
+@Tag("slow")
+@Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StoreLifeIT {
+    private static final int PORT = 24970;
+    private static final long SECONDS = 30;
+
+    @TempDir
+    private static Path dir;
+
+    private static TestVolume volume;
+    private static Path root;
+    private static ArchiveAgent agent;
+
+    /** The time of a state that has the file {@code deleted}, and the first version of {@code changed}. */
+    private static String earlier;
+
+    @BeforeAll
+    static void mount() throws Exception {
+        Programs.require("umount", "truncate", "find");
+        volume = TestVolume.create(dir, PORT);
+        volume.mount("");
+        root = volume.mountPoint();
+        agent = ArchiveAgent.withoutStore(root, dir.resolve("agent.log"));
+    }
+
+    /** A step that has failed leaves no agent to the next one. */
+    @AfterEach
+    void killAgent() throws IOException {
+        agent.close();
+    }
+
+    @AfterAll
+    static void removeMount() throws Exception {
+        try (TestVolume _ = volume) {
+            System.out.println(agent == null ? "" : agent.log());
+        }
+    }
+
+    @Test
+    @Order(1)
+    void anAgentFollowsTheStoresAndSettingsOfItsVolume() throws Exception {
+        write("present");
+        write("deleted");
+        write("changed");
+        add("old", "--packed");
+        startAgent(agent);
+        assertThat(succeed("settings", "--settle", "0", "--keep-past", "90d"))
+                .containsPattern("keep-past: +90d\n")
+                .containsPattern("release-after: +never .default.");
+        awaitState("present", "copies", 1);
+
+        add("second");
+        awaitState("present", "copies", 2);
+        assertThat(succeed("store list")).containsPattern("old +active .*/old\nsecond +active .*/second\n");
+
+        succeed("settings", "--release-after", "0");
+        awaitState("present", "state", "offline");
+        succeed("settings", "--unset", "release-after");
+        assertThat(root.resolve("present")).hasContent("present");
+        assertThat(run("store add", "old", place("other")).err()).contains("choose another name");
+        assertThat(dir.resolve("other")).doesNotExist();
+        agent.stop();
+    }
+
+    @Test
+    @Order(2)
+    void rulesAndOptionsCallStoresByName() throws Exception {
+        limit("limited*", "old");
+        write("limited-1");
+        write("limited 2");
+        write("limited-deleted");
+        try (OutputStream nameless = Files.newOutputStream(root.resolve("nameless"))) {
+            nameless.write(1);
+            Files.delete(root.resolve("nameless"));
+            assertThat(run("run", "--once").err())
+                    .as("a deleted file that is open is no trouble")
+                    .isEmpty();
+        }
+        awaitState("limited-1", "copies", 1);
+        assertThat(succeed("verify", "--store", "old", "--all")).contains("verified 6 objects");
+        assertThat(succeed("verify", "--store", "second", "--all")).contains("verified 3 objects");
+
+        succeed("release", "--store", "old", file("limited-1"), file("limited 2"));
+        withInput("printf '%s\\0' \"$PWD/limited 2\"", "stage", "--store", "old", "-0", "-");
+        assertThat(state("limited 2")).doesNotContainEntry("state", "offline");
+        assertThat(state("limited-1")).containsEntry("state", "offline");
+    }
+
+    @Test
+    @Order(3)
+    void commandsFindTheStoresOfTheVolume() throws Exception {
+        long then = Instant.now().getEpochSecond();
+        earlier = "@" + then;
+        // States are told apart by seconds.
+        await().until(() -> Instant.now().getEpochSecond() > then);
+        Files.delete(root.resolve("deleted"));
+        Files.delete(root.resolve("limited-deleted"));
+        Files.writeString(root.resolve("changed"), "second version");
+        succeed("run", "--once");
+
+        assertThat(succeed("status")).containsSubsequence("name: old", "name: second");
+        assertThat(status()).contains(place("old"), place("second"));
+        assertThat(succeed("verify", "--budget", "1G", "--agent-options")).contains(place("old"), place("second"));
+        assertThat(succeed("ls", "--at", earlier, "/")).contains("deleted");
+        assertThat(succeed("ls", "/")).contains("present").doesNotContain("deleted");
+
+        assertThat(restorePath("deleted")).hasContent("deleted");
+    }
+
+    @Test
+    @Order(4)
+    void aRetiredStoreCanBeRemoved() throws Exception {
+        startAgent(agent);
+        add("new");
+        assertThat(succeed("store retire", "old")).contains("may be switched off");
+        Files.move(dir.resolve("old"), dir.resolve("old.away"));
+        assertThat(succeed("store retire", "old")).contains("may be switched off");
+        assertThat(succeed("store list")).containsPattern("old +retired");
+
+        assertThat(root.resolve("limited-1")).hasContent("limited-1");
+        assertThat(root.resolve("present")).hasContent("present");
+        eventually(() -> assertThat(InProcess.run("archive", "undelete", file("limited-deleted")))
+                .extracting(InProcess.Result::exitCode)
+                .isEqualTo(0));
+        assertThat(root.resolve("limited-deleted")).hasContent("limited-deleted");
+        assertThat(restorePath("changed")).hasContent("changed");
+        assertThat(restorePath("limited-deleted")).hasContent("limited-deleted");
+        agent.stop();
+        succeed("run", "--once");
+        succeed("verify", "--all");
+    }
+
+    @Test
+    @Order(5)
+    void pruneKeepsAsMuchOfThePastAsTheVolumeSays() throws Exception {
+        succeed("prune");
+        assertThat(restorePath("deleted")).hasContent("deleted");
+        succeed("settings", "--keep-past", "0");
+        succeed("prune");
+        assertThat(run("ls", "--at", earlier, "/deleted").exitCode()).isOne();
+    }
+
+    @Test
+    @Order(6)
+    void aLostStoreLeavesOnlyItsOwnFilesBehind() throws Exception {
+        add("doomed");
+        limit("only-doomed", "doomed");
+        write("only-doomed");
+        succeed("run", "--once");
+        succeed("release", "--store", "doomed", file("only-doomed"), file("present"));
+        InProcess.Result refused = run("store lose", "doomed");
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("answers", "retire");
+
+        Files.move(dir.resolve("doomed"), dir.resolve("doomed.away"));
+        assertThat(succeed("store lose", "doomed")).contains("is lost");
+        startAgent(agent);
+        awaitStranded("only-doomed");
+        eventually(() -> assertThat(status()).contains("only-doomed"));
+        awaitState("present", "copies", 2);
+        assertThat(root.resolve("present")).hasContent("present");
+        assertThatThrownBy(() -> Files.readString(root.resolve("only-doomed"))).isInstanceOf(IOException.class);
+        agent.stop();
+        Files.delete(root.resolve("only-doomed"));
+    }
+
+    @Test
+    @Order(7)
+    void anAgentThatIsStartedWithFewerStoresOmitsTheOthers() throws Exception {
+        succeed("init", "--store", place("learned"));
+        succeed("run", "--once", "--store", place("new"), "--store", place("learned"));
+        limit("only-learned", place("learned"));
+        write("only-learned");
+        succeed("run", "--once");
+        succeed("release", "--store", place("learned"), file("only-learned"));
+
+        try (ArchiveAgent fewer = new ArchiveAgent(root, place("new"), dir.resolve("agent.log"), Map.of())) {
+            startAgent(fewer);
+            awaitStranded("only-learned");
+            assertThat(succeed("store list"))
+                    .containsPattern("omitted .*/learned\n")
+                    .containsPattern("second +active");
+            fewer.stop();
+        }
+        Files.delete(root.resolve("only-learned"));
+    }
+
+    @Test
+    @Order(8)
+    void aDrillFindsTheOtherStoreAndWritesToNone() throws Exception {
+        limit("only-second", "second");
+        write("only-second");
+        succeedAsUser("pin", "--for", "1w", "--no-wait", file("present"));
+        succeed("run", "--once");
+        volume.unmount();
+        volume.check();
+
+        String before = listStores();
+        assertThat(restore("drill", "--drill").exitCode()).isZero();
+        onRestored("drill", top -> {
+            assertThat(top.resolve("only-second")).hasContent("only-second");
+            assertThat(succeedAsUser("state", top + "/present")).contains("pinned until");
+        });
+        assertThat(listStores()).isEqualTo(before);
+
+        InProcess.Result only = restore("only", "--drill", "--only");
+        assertThat(only.exitCode()).as("%s", only).isEqualTo(3);
+        assertThat(only.out()).contains("/only-second");
+    }
+
+    @Test
+    @Order(9)
+    void aRestoreSaysWhichStoreIsMissingAndItsFilesWaitForIt() throws Exception {
+        Files.move(dir.resolve("second"), dir.resolve("second.away"));
+        InProcess.Result restored = restore("restored");
+        assertThat(restored.err()).as("%s", restored).contains(place("second"), "archive adopt");
+
+        Files.move(dir.resolve("second.away"), dir.resolve("second"));
+        onRestored("restored", top -> {
+            assertThat(top.resolve("changed")).hasContent("second version");
+            assertThat(top.resolve("only-second")).hasContent("only-second");
+        });
+    }
+
+    private static String place(String store) {
+        return dir.resolve(store).toString();
+    }
+
+    private static String file(String name) {
+        return root.resolve(name).toString();
+    }
+
+    private static void write(String name) throws IOException {
+        Files.writeString(root.resolve(name), name);
+    }
+
+    private static void add(String store, String... options) {
+        succeed(
+                "store add",
+                Stream.concat(Stream.of(store, place(store)), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    /** Sets one rule, which sends some files to one store. */
+    private static void limit(String files, String store) throws IOException {
+        String rule = "[[rule]]\nfiles = '%s'\nstores = ['%s']\n".formatted(files, store);
+        succeed(
+                "rules",
+                "--set",
+                Files.writeString(dir.resolve("rules.toml"), rule).toString());
+    }
+
+    private static void startAgent(ArchiveAgent which) throws IOException {
+        which.start("--interval", "1s");
+    }
+
+    /** Runs a command of {@code scoutfs archive} on the volume. */
+    private static InProcess.Result run(String command, String... more) {
+        return InProcess.run(Stream.of(("archive " + command).split(" "), new String[] {"-p", root.toString()}, more)
+                .flatMap(Stream::of)
+                .toArray(String[]::new));
+    }
+
+    private static String succeed(String command, String... more) {
+        return outputOf(run(command, more));
+    }
+
+    /** Runs one of the commands that find the volume by their files. */
+    private static String succeedAsUser(String... words) {
+        return outputOf(InProcess.run(
+                Stream.concat(Stream.of("archive"), Stream.of(words)).toArray(String[]::new)));
+    }
+
+    private static String outputOf(InProcess.Result result) {
+        assertThat(result.exitCode()).as("%s", result).isZero();
+        return result.out();
+    }
+
+    /** Runs a command at the top of the volume, with the output of a script as its input. */
+    private static void withInput(String script, String... words) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of("sh", "-ec", "cd \"$0\"; " + script + " | \"$@\"", root.toString()));
+        command.addAll(CommandJvm.command("archive"));
+        command.addAll(List.of(words));
+        Programs.succeed(SECONDS, command);
+    }
+
+    private static String status() {
+        return InProcess.run("status").out();
+    }
+
+    private static Map<String, Object> state(String name) throws IOException {
+        return JsonLines.parse(
+                        InProcess.run("archive", "state", "--json", file(name)).out())
+                .getFirst();
+    }
+
+    private static void awaitState(String name, String field, Object value) {
+        eventually(() ->
+                assertThat(state(name).get(field)).as("%s of %s", field, name).hasToString(value.toString()));
+    }
+
+    private static void awaitStranded(String name) {
+        eventually(() -> {
+            assertThat(succeed("store list")).contains("only_in_unused_stores: 1", name);
+            assertThat(succeed("status")).contains(name);
+        });
+        assertThat(InProcess.run("archive", "state", file(name)).out()).contains("no longer uses");
+    }
+
+    private static void eventually(ThrowingRunnable check) {
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .pollInterval(250, TimeUnit.MILLISECONDS)
+                .untilAsserted(check);
+    }
+
+    /** Returns a copy of a file as it was at {@link #earlier}. */
+    private static Path restorePath(String name) throws IOException {
+        Path into = Files.createTempDirectory(root, "back");
+        succeedAsUser("restore", "--at", earlier, "--path", "/" + name, "--into", into.toString());
+        return into.resolve(name);
+    }
+
+    private static String listStores() throws Exception {
+        return Programs.succeed(SECONDS, List.of("find", place("new"), place("second"), "-printf", "%p %C@\n"));
+    }
+
+    /** Restores the volume into a directory, and names only the store {@code new}. */
+    private static InProcess.Result restore(String directory, String... options) throws Exception {
+        TestVolume images = TestVolume.existing(Files.createDirectory(dir.resolve(directory)));
+        Programs.shell(SECONDS, "truncate -s 64G '%s' '%s'".formatted(images.meta(), images.data()));
+        List<String> words = new ArrayList<>(List.of("archive", "restore", "--store", place("new")));
+        words.addAll(List.of(options));
+        words.addAll(List.of(images.meta().toString(), images.data().toString()));
+        return InProcess.run(words.toArray(String[]::new));
+    }
+
+    /** Mounts a restored volume, and gives it an agent without options. */
+    private static void onRestored(String directory, Consumer<Path> check) throws Exception {
+        try (TestVolume restored = TestVolume.existing(dir.resolve(directory));
+                ArchiveAgent its = ArchiveAgent.withoutStore(restored.mountPoint(), dir.resolve("agent.log"))) {
+            restored.mount("");
+            startAgent(its);
+            check.accept(restored.mountPoint());
+            its.stop();
+            restored.unmount();
+        }
+    }
+}

@@ -525,7 +525,7 @@ tests:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: copies in the archive are damaged"
-              description: "Run 'scoutfs archive verify --all --repair' with all stores."
+              description: "Run 'scoutfs archive verify --all --repair'."
       - alertname: ScoutfsArchiveCopiesDamaged
         eval_time: 1m40s
       - alertname: ScoutfsReleasesRefused

@@ -320,7 +320,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: copies in the archive are damaged"
-          description: "Run 'scoutfs archive verify --all --repair' with all stores."
+          description: "Run 'scoutfs archive verify --all --repair'."
 
       - alert: ScoutfsReleasesRefused
         expr: max by (store) (scoutfs_archive_trouble{trouble="releasing"}) == 1

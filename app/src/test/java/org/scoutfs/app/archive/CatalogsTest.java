@@ -19,6 +19,7 @@ import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
@@ -206,7 +207,7 @@ class CatalogsTest {
     void aVolumeIsNotSetBackBecauseTheNewestCatalogCannotBeRead() throws FsException, IOException {
         leaveFirstBehind();
         try (Host host = Host.system()) {
-            Catalogs catalogs = Catalogs.ofStores(List.of(one, two), true, host, _ -> {});
+            Catalogs catalogs = Catalogs.of(StoreSet.of(List.of(one, two), host), _ -> {});
             catalogs.requireNewest();
             assertThatThrownBy(() -> catalogs.use(null, (_, state) -> {
                         if (state.unixSeconds() > WrittenStates.TIME) {

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.bulk.EarlierFilesCommand;
+import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
@@ -35,6 +37,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode.Run;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
@@ -114,7 +117,7 @@ class RestorePathTest {
         file.xattrs.merge(one.recordName(), " earlier=" + "a".repeat(64), String::concat);
         CatalogState state = states.publish();
 
-        RestorePlan plan = RestorePlan.ofPath(states.stores, WrittenStates.catalog(one), state, List.of());
+        RestorePlan plan = RestorePlan.ofPath(setOf(states.stores), WrittenStates.catalog(one), state, List.of());
         assertThat(new StateFiles(plan).inode(file.ino).xattrs())
                 .map(xattr -> NameText.decode(xattr.name()))
                 .containsExactly("user.other");
@@ -163,9 +166,9 @@ class RestorePathTest {
         assertThat(restore("/sparse").exitCode()).isZero();
         assertThat(Arrays.mismatch(Files.readAllBytes(into.resolve("sparse")), contents))
                 .isEqualTo(-1);
-        Choice chosen = RestorePlan.ofPath(states.stores, WrittenStates.catalog(one), state, List.of())
+        Choice chosen = RestorePlan.ofPath(setOf(states.stores), WrittenStates.catalog(one), state, List.of())
                 .file(file.ino);
-        try (StoredBytes bytes = new StoredBytes(Objects.requireNonNull(chosen), new HashSet<>())) {
+        try (StoredBytes bytes = new StoredBytes(setOf(states.stores), Objects.requireNonNull(chosen))) {
             assertThat(bytes.nextData(0)).isEqualTo(5 * 4096);
             assertThat(bytes.read(5 * 4096, MemorySegment.ofArray(new byte[PART])))
                     .isEqualTo(2 * 4096);
@@ -193,7 +196,7 @@ class RestorePathTest {
             return null;
         });
         ArchiveStore store = ArchiveStore.open(coldStorage(cold, ordered), 2);
-        RestorePlan plan = RestorePlan.ofPath(List.of(store), WrittenStates.catalog(store), state, List.of());
+        RestorePlan plan = RestorePlan.ofPath(setOf(List.of(store)), WrittenStates.catalog(store), state, List.of());
         StringWriter said = new StringWriter();
 
         int code = new CommandLine(new EarlierFilesCommand(new StateFiles(plan), new byte[0], 1, clock))
@@ -226,5 +229,9 @@ class RestorePathTest {
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static StoreSet setOf(List<ArchiveStore> stores) {
+        return StoreSet.of(stores, TestContexts.host(new AdjustableClock()));
     }
 }

@@ -1,18 +1,29 @@
 package org.scoutfs.app.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.agent.Agent;
+import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.agent.AgentStores;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.Limits;
 import picocli.CommandLine;
@@ -28,21 +39,37 @@ class StoreOptionsTest {
 
     @Test
     void anAgentGoesOnWithoutATapeStoreWhoseSettingsCannotBeRead(@TempDir Path directory) throws Exception {
+        AgentFixture fixture = new AgentFixture(directory);
+        long fsid = fixture.volume.fsid();
         Path damaged = directory.resolve("damaged");
         Path sound = directory.resolve("sound");
         TapeSettings settings = new TapeSettings("host", "drive-1", Limits.DEFAULT, 60, 64 << 10, Set.of());
-        new NewStore(2, 1, false).create(new DirectoryStorage(damaged, 1), settings);
-        new NewStore(4, 1, false).create(new DirectoryStorage(sound, 1), settings);
+        new NewStore(2, fsid, false).create(new DirectoryStorage(damaged, 1), settings);
+        new NewStore(4, fsid, false).create(new DirectoryStorage(sound, 1), settings);
         Files.delete(damaged.resolve(TapeSettings.NAME));
         StoreOptions names =
                 CommandLine.populateCommand(new Options(), "-s", damaged.toString(), "-s", sound.toString()).stores;
 
-        List<String> problems = new ArrayList<>();
+        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, false, false, 1, 1, 1, 1, 0, 0);
+        // The agent shows the stores that it has opened, and gets no further.
+        Agent.Opener opener = new Agent.Opener() {
+            @Override
+            public Volume open(String path) {
+                return fixture.volume;
+            }
+
+            @Override
+            public void check(Volume volume, List<ArchiveStore> targets) throws FsException {
+                throw new FsException(
+                        Errno.EINTR,
+                        "has " + targets.stream().map(ArchiveStore::id).toList());
+            }
+        };
         try (Host host = Host.system()) {
-            assertThat(names.openAvailableToAgent(host, problems::add))
-                    .extracting(ArchiveStore::id)
-                    .containsExactly(4L);
+            AgentStores stores = new AgentStores(names.places(ArchiveSettings.NONE), names.opener(host));
+            Agent agent = new Agent(stores, options, host, fixture.log, opener, TapeWork.of(TapeAccess.ofHost()));
+            assertThatThrownBy(agent::run).hasMessageContaining("has [4]");
         }
-        assertThat(problems).singleElement().asString().contains("without the store " + damaged, "tape attach");
+        assertThat(fixture.lines.toString()).contains("without the store " + damaged, "tape attach");
     }
 }

@@ -28,13 +28,16 @@ class AlertTest {
 
     @Test
     void pageWithoutALoginNamesTheHostButNotTheProgram() {
-        Problem problem = Alert.PROGRAMS_WAIT.problem(
-                "/mnt/a", "fsync of inode 7 by secret.sh (process 9) has waited 5 s; held up by 10.0.0.2 (mount 1)");
+        Problem problem = Alert.PROGRAMS_WAIT
+                .problem("/mnt/a", "")
+                .withReasonOfDaemon(
+                        "fsync of inode 7 by secret.sh (process 9) has waited 5 s; held up by 10.0.0.2 (mount 1)");
 
         assertThat(problem.withoutFileNames().what())
                 .isEqualTo("programs wait: fsync of inode 7 has waited 5 s; held up by 10.0.0.2 (mount 1)");
         assertThat(Alert.FILE_LOCKS_LOCAL
-                        .problem("/mnt/a", "inode 7 was locked by secret.sh (process 9)")
+                        .problem("/mnt/a", "")
+                        .withReasonOfDaemon("inode 7 was locked by secret.sh (process 9)")
                         .withoutFileNames()
                         .what())
                 .endsWith("inode 7 was locked");

@@ -172,8 +172,9 @@ class ProblemTest {
         Files.writeString(scrubs.resolve("0123456789abcdef.failed"), "/dev/meta: read failed\n");
         assertThat(ScrubFacts.failures(ScrubFacts.read(scrubs, readMounts())))
                 .singleElement()
-                .isEqualTo(
-                        Alert.SCRUB_FAILS.problem("volume 0123456789abcdef", "/dev/meta: read failed", " of metadata"));
+                .isEqualTo(Alert.SCRUB_FAILS
+                        .problem("volume 0123456789abcdef", "", " of metadata")
+                        .withPrivateReason("/dev/meta: read failed"));
     }
 
     @Test

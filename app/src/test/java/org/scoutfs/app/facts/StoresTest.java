@@ -33,7 +33,7 @@ class StoresTest {
         long startTimeoutMs = MINUTE_MS;
 
         @Override
-        ArchiveProgress progress(String name) throws IOException {
+        ArchiveProgress progress(Stores.Target target) throws IOException {
             polls.incrementAndGet();
             if (!sound.join()) {
                 throw new IOException("down");
@@ -42,9 +42,19 @@ class StoresTest {
         }
 
         @Override
-        ArchiveBacklog backlog(String name, Map<Long, String> mountPoints) {
+        ArchiveBacklog backlog(Stores.Target target, Map<Long, String> mountPoints) {
             volumes = mountPoints;
             return new ArchiveBacklog(1, 0, 0, 0);
+        }
+
+        @Override
+        List<String> places(String mountPoint) {
+            return List.of("s3://tape/one?region=there", "no-such-directory");
+        }
+
+        @Override
+        Map<Long, String> formerOwners(Stores.Target target, Map<Long, String> mountPoints) {
+            return Map.of();
         }
 
         @Override
@@ -70,7 +80,7 @@ class StoresTest {
         List<MountFacts> mounts =
                 List.of(mount("1", Stall.FILE, ""), mount("2", Stall.FILE, hung), mount("3", "unreadable", ""));
 
-        new Stores(List.of("no-such-directory"), MINUTE_MS, 0, store).read(mounts);
+        new Stores(List.of("no-such-directory"), MINUTE_MS, 0, 0, store).read(mounts);
 
         assertThat(store.volumes).containsOnlyKeys(1L);
     }
@@ -87,20 +97,21 @@ class StoresTest {
     @Test
     void slowStartIsNoBucketThatIsDown() throws Exception {
         store.sound = new CompletableFuture<Boolean>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
-        assertThat(isUp(new Stores(BUCKET, 0, 0, store))).isTrue();
+        assertThat(isUp(new Stores(BUCKET, 0, 0, 0, store))).isTrue();
     }
 
     @Test
     void slowStartIsNoDirectoryThatIsDown() throws Exception {
         store.sound = new CompletableFuture<Boolean>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS);
-        assertThat(isUp(new Stores(List.of("no-such-directory"), 0, 0, store))).isTrue();
+        assertThat(isUp(new Stores(List.of("no-such-directory"), 0, 0, 0, store)))
+                .isTrue();
     }
 
     @Test
     void bucketThatHangsIsDownAndIsNotAskedAgain() throws Exception {
         store.sound = new CompletableFuture<>();
         store.startTimeoutMs = 10;
-        Stores stores = new Stores(BUCKET, 10, 0, store);
+        Stores stores = new Stores(BUCKET, 10, 0, 0, store);
         assertThat(isUp(stores)).isFalse();
         assertThat(isUp(stores)).isFalse();
         assertThat(store.polls).hasValueLessThan(2);
@@ -108,7 +119,7 @@ class StoresTest {
 
     @Test
     void lastAnswerOfABucketExpires() throws Exception {
-        Stores stores = new Stores(BUCKET, 10, MINUTE_MS, store);
+        Stores stores = new Stores(BUCKET, 10, MINUTE_MS, MINUTE_MS, store);
         assertThat(isUp(stores)).isTrue();
         store.sound = new CompletableFuture<>();
         store.seconds.set(60);
@@ -119,7 +130,7 @@ class StoresTest {
 
     @Test
     void bucketIsPolledOnceAMinuteAlsoWhileItIsDown() throws Exception {
-        Stores stores = new Stores(BUCKET, MINUTE_MS, MINUTE_MS, store);
+        Stores stores = new Stores(BUCKET, MINUTE_MS, MINUTE_MS, MINUTE_MS, store);
         for (; store.seconds.get() < 180; store.seconds.addAndGet(5)) {
             assertThat(isUp(stores)).isEqualTo(store.seconds.get() < 60);
             store.sound = CompletableFuture.completedFuture(false);
@@ -127,9 +138,26 @@ class StoresTest {
         assertThat(store.polls).hasValue(3);
     }
 
+    /** The metrics service names no store, and is scraped every few seconds. */
+    @Test
+    void servicePollsTheBucketOfAVolumeEveryFiveMinutes() throws Exception {
+        Stores stores = new Stores(List.of(), MINUTE_MS, 0, Stores.SERVICE_REST_MS, store);
+        List<MountFacts> mounts = List.of(mount("0000000000000001", Stall.FILE, ""));
+        int scrapes = 0;
+        for (; store.seconds.get() <= 600; store.seconds.addAndGet(15), scrapes++) {
+            assertThat(stores.read(mounts))
+                    .allMatch(facts -> facts.progress() != null)
+                    .extracting(StoreFacts::path)
+                    .containsExactly("s3://tape/one", "no-such-directory");
+        }
+        assertThat(store.polls)
+                .as("the directory each time, the bucket at 0, 5 and 10 min")
+                .hasValue(scrapes + 3);
+    }
+
     @Test
     void directoryIsPolledEachTime() throws Exception {
-        Stores stores = new Stores(List.of("no-such-directory"), MINUTE_MS, MINUTE_MS, store);
+        Stores stores = new Stores(List.of("no-such-directory"), MINUTE_MS, MINUTE_MS, MINUTE_MS, store);
         assertThat(isUp(stores)).isTrue();
         store.sound = CompletableFuture.completedFuture(false);
         assertThat(isUp(stores)).isFalse();

@@ -14,6 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.release.ReleasePolicy;
@@ -22,6 +23,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
@@ -130,7 +132,14 @@ class TapeFeedIT {
         long start = system.getProcessCpuTime();
         long startNanos = System.nanoTime();
         try (ArchiveStore store = ArchiveStore.open(dir.resolve("store"), 2)) {
-            assertThat(new Agent(List.of(store), options, host, log, MountedVolume::new, access(library)).run())
+            assertThat(new Agent(
+                                    TestContexts.named(List.of(store)),
+                                    options,
+                                    host,
+                                    log,
+                                    MountedVolume::new,
+                                    TapeWork.of(access(library)))
+                            .run())
                     .as("%s", lines)
                     .isTrue();
         }

@@ -23,6 +23,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.LibraryReport;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 
@@ -104,8 +105,7 @@ public class TapeStoreStatusTest {
 
     @Test
     void eachFaultIsAProblemAndSoIsNotKnowing() throws Exception {
-        assertThat(served(TROUBLED, 0, () -> ArchiveProgress.of(place.toString())
-                        .tape()
+        assertThat(served(TROUBLED, 0, () -> TapeProgress.of(ArchiveProgress.of(place.toString()))
                         .library()))
                 .isEqualTo(TROUBLED);
         assertThat(served(SOUND, 0, this::problems)).isEmpty();

@@ -155,7 +155,7 @@ class RestoreIT {
         Files.createFile(old.resolve("tmp"));
         InProcess.Result restored = tryRestore(old.toString(), "second");
         assertThat(restored.exitCode()).as(restored.err()).isEqualTo(3);
-        assertThat(restored.err()).contains("can only stage from " + old, "archive init");
+        assertThat(restored.err()).contains("can only stage from " + old, "archive store add");
 
         try (TestVolume volume = TestVolume.existing(dir.resolve("second"))) {
             volume.mount("");

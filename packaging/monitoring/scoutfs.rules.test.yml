@@ -516,7 +516,7 @@ tests:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: programs get errors, since the archive does not have released contents"
-              description: "Put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing or damaged."
+              description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'; 'scoutfs archive verify --all' finds all that are missing or damaged."
       - alertname: ScoutfsArchiveLacksContents
         eval_time: 1m40s
       - alertname: ScoutfsArchiveCopiesDamaged

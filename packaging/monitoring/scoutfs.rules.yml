@@ -311,7 +311,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: programs get errors, since the archive does not have released contents"
-          description: "Put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing or damaged."
+          description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'; 'scoutfs archive verify --all' finds all that are missing or damaged."
 
       - alert: ScoutfsArchiveCopiesDamaged
         expr: max by (store) (scoutfs_archive_trouble{trouble="damaged"}) == 1

@@ -51,8 +51,8 @@ import picocli.CommandLine.ParameterException;
         },
         footer = {
             "",
-            "The file is TOML. The first [[rule]] that fits a file holds; what it leaves out comes from the options of"
-                    + " the agent. An empty file removes all rules.",
+            "The file is TOML. The first [[rule]] that fits a file holds; what it leaves out comes from the settings"
+                    + " of the volume. An empty file removes all rules.",
             "",
             "  name = \"scratch\"           for 'scoutfs archive explain'",
             "  path = \"/projects/*/tmp\"   from the root of the volume, with all below",

@@ -18,6 +18,7 @@ import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
@@ -73,7 +74,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         try (Host host = Host.system();
                 VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            String place = Storages.fullPlace(given, buckets.forMount(ArchiveTarget.mountPoint(mount.get())));
+            String place = fullPlace();
             boolean exists = hasStore(place, host);
             if (!exists) {
                 requireFree(stores.settings(), 0, place);
@@ -92,6 +93,14 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             }
         }
         return 0;
+    }
+
+    private String fullPlace() throws FsException {
+        try {
+            return Storages.fullPlace(given, buckets.forMount(ArchiveTarget.mountPoint(mount.get())));
+        } catch (IOException e) {
+            throw new FsException(Errno.EINVAL, Reason.of(e), e);
+        }
     }
 
     private boolean hasStore(String place, Host host) throws IOException {

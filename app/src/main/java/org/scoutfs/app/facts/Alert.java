@@ -118,8 +118,8 @@ public enum Alert {
     ARCHIVE_LACKS_CONTENTS(
             Severity.CRITICAL,
             "programs get errors, since the archive does not have released contents",
-            "put the objects back from a copy of the store; 'scoutfs archive verify --all' finds all that are missing"
-                    + " or damaged",
+            "put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store"
+                    + " add'; 'scoutfs archive verify --all' finds all that are missing or damaged",
             "The alert ends when the contents come back, or with the next start of the agent."),
     ARCHIVE_COPIES_DAMAGED(
             Severity.CRITICAL,

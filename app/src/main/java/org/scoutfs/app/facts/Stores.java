@@ -79,11 +79,11 @@ public final class Stores {
 
     /** Stores and time, which tests replace. */
     static class Source {
-        /** Returns the places of the active stores of a volume; none for a user who is not root. */
+        /** Returns the places of the active and retiring stores of a volume; none for a user who is not root. */
         List<String> places(String mountPoint) throws FsException {
             try (Volume volume = new MountedVolume(mountPoint)) {
                 return ArchiveSettings.read(volume).stores().stream()
-                        .filter(store -> store.state() == KnownStore.State.ACTIVE)
+                        .filter(store -> store.state().isUsable())
                         .map(KnownStore::place)
                         .toList();
             }

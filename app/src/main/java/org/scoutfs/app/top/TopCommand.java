@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs top /mnt/archive",
             "  scoutfs top --cluster            all mounts of these volumes, on all hosts",
             "  scoutfs top --once --json | jq '.processes[0]'",
-            "  scoutfs top --store /mnt/cold    also how many files wait to be archived"
+            "  scoutfs top --store /mnt/cold    only this one of the archive stores"
         })
 public final class TopCommand extends WatchCommand {
     /** One that hangs is waited for once, see {@link org.scoutfs.cli.system.TimedCalls}. */

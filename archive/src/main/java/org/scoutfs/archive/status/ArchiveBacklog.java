@@ -93,6 +93,11 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
 
     /** Of a store of a volume. No files and not {@link #more} only if nothing that was committed is missing. */
     public static ArchiveBacklog of(Volume volume, ArchiveStore store) throws FsException, IOException {
+        KnownStore known = ArchiveSettings.read(volume).store(store.id());
+        if (known != null && known.state().isEnded()) {
+            // No file waits for such a store.
+            return new ArchiveBacklog(volume.fsid(), 0, 0, 0);
+        }
         long stable = volume.stableSeq();
         ArchiveBacklog listed = of(volume, History.position(volume, store), dueByRule(volume, store));
         if (listed.files > 0 || listed.more) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.tape.agent.TapeWork;
 
 /** The real {@link Agent} on each host of a volume. */
 final class Agents {
@@ -92,21 +93,19 @@ final class Agents {
         process.onKill(one::stop);
         process.start("archive", () -> {
             one.agent = new Agent(
-                    process.open(world.stores),
+                    process.agentStores(),
                     options,
                     process.host(),
                     process.log,
                     _ -> process.volume(),
-                    process.tape());
+                    TapeWork.of(process.tape()));
             try {
                 if (!one.stopped) {
                     one.agent.run();
                 }
             } finally {
-                // reading the settings of a tape store is part of opening it
-                boolean notOpened = world.tape != null
-                        && process.hasMetFault
-                        && process.said().isEmpty();
+                // An agent that can open none of its stores at its start ends.
+                boolean notOpened = process.hasMetFault && !process.said().matches("(?s).*(archiving|staging for) .*");
                 world.require(
                         one.stopped || process.isKilled() || notOpened,
                         "an agent has ended by itself: %s",

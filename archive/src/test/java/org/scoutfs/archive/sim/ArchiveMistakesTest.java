@@ -46,7 +46,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "a file that changes before its record is set gets nothing",
-                        "copy/FileResults.record",
+                        "copy/Records.setAlone",
                         "setRecord",
                         "busy files are saved"),
                 leftOut(
@@ -70,7 +70,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         38,
                         "release does not read the copy back",
-                        "release/SingleReleases.check",
+                        "release/Releaser.check",
                         "requireSound",
                         "has a damaged copy"),
                 leftOut(
@@ -102,14 +102,14 @@ class ArchiveMistakesTest {
                 leftOut(
                         31,
                         "a file that a rule leaves out gets no mark",
-                        "copy/DueFiles.excluded",
+                        "copy/CopyPlanner.markExcluded",
                         "change",
                         "all files are in|its users ask for|lacks"),
                 leftOut(
                         14,
                         "stage requests are not served",
-                        "stage/RequestedRecalls.turn",
-                        "run",
+                        "stage/RequestedRecalls.readWindow",
+                        "request",
                         "its users ask for"));
     }
 

@@ -8,18 +8,22 @@ import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
+import org.scoutfs.archive.release.NamedReleases;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.sim.KnownTree.Contents;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.stage.BulkStage;
-import org.scoutfs.archive.stage.Sources;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.MovedObjects;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
@@ -34,7 +38,13 @@ final class Commands {
     /** What a command does with a volume and its stores. */
     @FunctionalInterface
     private interface Command {
-        void run(ProcessLife process, Volume volume, List<ArchiveStore> stores) throws Exception;
+        void run(ProcessLife process, ArchiveContext context) throws Exception;
+    }
+
+    /** What a command does that opens its stores itself. */
+    @FunctionalInterface
+    private interface Main {
+        void run(ProcessLife process) throws Exception;
     }
 
     Commands(World world, VolumeLife life) {
@@ -44,10 +54,21 @@ final class Commands {
 
     /** A command fails only if a request to a store has. */
     private ProcessLife start(String name, ProcessLife.Role role, List<SimulatedStore> stores, Command command) {
+        return start(name, role, process -> {
+            Volume volume = process.volume();
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            try (StoreSet set =
+                    process.openNamed(stores, settings).toSet(settings).requireAll()) {
+                command.run(process, new ArchiveContext(volume, set, process.log));
+            }
+        });
+    }
+
+    private ProcessLife start(String name, ProcessLife.Role role, Main main) {
         ProcessLife process = world.any(life.machines).process(role);
         return process.start(name, () -> {
             try {
-                command.run(process, process.volume(), process.open(stores));
+                main.run(process);
             } catch (IOException | FsException e) {
                 boolean releasedMeanwhile = e instanceof FsException fs && fs.errno() == Errno.EAGAIN;
                 boolean damage = e instanceof DamagedObjectException && world.damaged;
@@ -71,9 +92,8 @@ final class Commands {
     }
 
     ProcessLife stage() {
-        return start("stage", ProcessLife.Role.STAGE, world.stores, (process, volume, stores) -> {
-            try (BulkStage all =
-                    new BulkStage(volume, new Sources(volume, stores, false), process.host(), process.log)) {
+        return start("stage", ProcessLife.Role.STAGE, world.stores, (process, context) -> {
+            try (BulkStage all = new BulkStage(context, false)) {
                 all.addAll();
                 long failed = all.finish();
                 world.require(
@@ -90,17 +110,14 @@ final class Commands {
                 "release",
                 dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.RELEASE,
                 world.stores,
-                (process, volume, stores) -> {
-                    Releaser releaser = new Releaser(
-                            volume, stores, _ -> false, process.host().clock(), process.log, () -> false, dryRun);
-                    releaser.loadUses();
-                    if (dryRun || world.oneIn(2)) {
-                        releaser.walk().releaseInOrder(0, Long.MAX_VALUE);
-                    } else {
-                        for (Node file : world.history.at(world.history.done()).files()) {
-                            releaser.releaseNamed(file.ino);
-                        }
+                (process, context) -> {
+                    Releaser releaser = new Releaser(context, _ -> false, dryRun);
+                    NamedReleases releases = new NamedReleases(releaser, process.log);
+                    boolean alone = world.oneIn(2);
+                    for (Node file : world.history.at(world.history.done()).files()) {
+                        releases.add("inode " + file.ino, file.ino, alone);
                     }
+                    boolean _ = releases.finish();
                     if (process.log.get(AgentCount.RELEASES_REFUSED) > 0) {
                         world.require(mayFindDamage(process), "release refuses: %s", process.said());
                         world.count(Event.RELEASE_REFUSED);
@@ -111,11 +128,12 @@ final class Commands {
 
     /** Has to keep a file whose bytes are not those of a copy. */
     ProcessLife releaseDiffering(Node file) {
-        return start("release", ProcessLife.Role.RELEASE, world.stores, (process, volume, stores) -> {
-            Releaser releaser =
-                    new Releaser(volume, stores, _ -> false, process.host().clock(), process.log, () -> false, false);
+        return start("release", ProcessLife.Role.RELEASE, world.stores, (process, context) -> {
+            NamedReleases releases = new NamedReleases(new Releaser(context, _ -> false, false), process.log);
+            releases.add("inode " + file.ino, file.ino, false);
+            boolean _ = releases.finish();
             world.require(
-                    releaser.release(file.ino, 0).outcome() != Releaser.Outcome.RELEASED,
+                    process.log.get(AgentCount.FILES_RELEASED) == 0,
                     "%s is released, although its copy has other bytes",
                     file);
         });
@@ -123,20 +141,15 @@ final class Commands {
 
     /** @param damaged gets how many copies and states are */
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
-        return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, volume, stores) -> {
-            Verifier verifier = new Verifier(
-                    volume,
-                    stores.get(world.stores.indexOf(store)),
-                    new Sources(volume, stores, false),
-                    process.host().clock(),
-                    process.log,
-                    repair);
+        return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
+            Verifier verifier =
+                    new Verifier(context, context.stores().store(store.direct().id()), repair);
             verifier.verifyAll();
             verifier.finish();
             if (verifier.damaged() > 0) {
                 // a restored file may be in only one of the stores
                 world.require(
-                        mayFindDamage(process) || world.restored && stores.size() > 1,
+                        mayFindDamage(process) || world.restored && world.stores.size() > 1,
                         "verify finds damage: %s",
                         process.said());
                 world.count(Event.DAMAGE_FOUND);
@@ -150,9 +163,11 @@ final class Commands {
 
     ProcessLife prune(SimulatedStore store, PruneOptions options, Consumer<Prune.Result> result) {
         ProcessLife.Role role = options.dryRun() ? ProcessLife.Role.QUERY : ProcessLife.Role.PRUNE;
-        return start("prune", role, List.of(store), (process, volume, stores) -> {
+        return start("prune", role, List.of(store), (process, context) -> {
             world.note(store + " " + options);
-            Prune.Result done = new Prune(volume, stores.getFirst(), process.host(), process.log, options).run();
+            Prune.Result done = new Prune(
+                            context.volume(), context.stores().all().getFirst(), process.host(), process.log, options)
+                    .run();
             if (!options.dryRun() && done.objects() > 0) {
                 world.count(Event.PRUNE_REMOVED);
             }
@@ -167,38 +182,40 @@ final class Commands {
     /** {@code run --once}, or {@code run --dry-run}. */
     ProcessLife runOnce(boolean dryRun) {
         AgentOptions options = life.agents.options(false, !dryRun, dryRun);
-        return start(
-                "once",
-                dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.AGENT,
-                world.stores,
-                (process, volume, stores) -> {
-                    int durable = world.history.uncertain().first();
-                    Agent agent = new Agent(stores, options, process.host(), process.log, _ -> volume, process.tape());
-                    process.onKill(agent::stop);
-                    long start = world.nanos.getAsLong();
-                    try {
-                        if (agent.run() && !dryRun) {
-                            for (SimulatedStore store : world.stores) {
-                                requireArchived(process, store, durable, "run --once has succeeded");
-                            }
-                        }
-                        world.count(dryRun ? Event.DRY_RUN : Event.AGENT_RUN_ONCE);
-                    } catch (IOException e) {
-                        boolean needsPerson = world.tape != null && world.tape.needsPerson(e, start);
-                        if (!e.getMessage().startsWith("another agent archives") && !needsPerson) {
-                            throw e;
-                        }
+        return start("once", dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.AGENT, process -> {
+            int durable = world.history.uncertain().first();
+            Agent agent = new Agent(
+                    process.agentStores(),
+                    options,
+                    process.host(),
+                    process.log,
+                    _ -> process.volume(),
+                    TapeWork.of(process.tape()));
+            process.onKill(agent::stop);
+            long start = world.nanos.getAsLong();
+            try {
+                if (agent.run() && !dryRun) {
+                    for (SimulatedStore store : world.stores) {
+                        requireArchived(process, store, durable, "run --once has succeeded");
                     }
-                });
+                }
+                world.count(dryRun ? Event.DRY_RUN : Event.AGENT_RUN_ONCE);
+            } catch (IOException e) {
+                boolean needsPerson = world.tape != null && world.tape.needsPerson(e, start);
+                if (!e.getMessage().startsWith("another agent archives") && !needsPerson) {
+                    throw e;
+                }
+            }
+        });
     }
 
     /** @param empty gets whether status says that everything is archived */
     ProcessLife status(SimulatedStore store, Consumer<Boolean> empty) {
-        return start("status", ProcessLife.Role.QUERY, List.of(store), (process, volume, stores) -> {
+        return start("status", ProcessLife.Role.QUERY, List.of(store), (process, context) -> {
             int durable = world.history.uncertain().first();
-            ArchiveProgress _ =
-                    ArchiveProgress.of(stores.getFirst(), process.host().clock());
-            ArchiveBacklog backlog = ArchiveBacklog.of(volume, stores.getFirst());
+            ArchiveStore open = context.stores().all().getFirst();
+            ArchiveProgress _ = ArchiveProgress.of(open, context.clock());
+            ArchiveBacklog backlog = ArchiveBacklog.of(context.volume(), open);
             boolean nothing = backlog.files() == 0 && !backlog.more();
             world.count(nothing ? Event.BACKLOG_EMPTY : Event.BACKLOG_NOT_EMPTY);
             if (nothing) {

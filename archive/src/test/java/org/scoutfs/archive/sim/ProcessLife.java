@@ -5,9 +5,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
@@ -22,6 +26,9 @@ import org.scoutfs.host.Simulation;
  * {@link WatchedVolume}: so it can end before any of these calls, and does nothing afterwards.
  */
 final class ProcessLife {
+    /** Once a store is open, a command waits so long for the others. */
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     final World world;
     final Role role;
     final Machine machine;
@@ -94,7 +101,10 @@ final class ProcessLife {
             @Override
             public Thread platform(String name, Runnable body) {
                 threads++;
-                return super.platform(name, () -> {
+                // The name of a thread tells on whose behalf it calls a store.
+                String own =
+                        name.equals("archive-call") ? Thread.currentThread().getName() + "-call" : name;
+                return super.platform(own, () -> {
                     try {
                         body.run();
                     } catch (RuntimeException | Error e) {
@@ -171,12 +181,28 @@ final class ProcessLife {
         }
     }
 
-    List<ArchiveStore> open(List<SimulatedStore> stores) throws IOException {
-        List<ArchiveStore> all = new ArrayList<>();
-        for (SimulatedStore store : stores) {
-            all.add(store.open(this));
+    /** The place of a store is its name. */
+    private ArchiveStore open(String place) throws IOException {
+        for (SimulatedStore store : world.stores) {
+            if (store.toString().equals(place)) {
+                return store.open(this);
+            }
         }
-        return all;
+        throw new IOException(place + " is lost");
+    }
+
+    private static List<String> places(List<SimulatedStore> stores) {
+        return stores.stream().map(SimulatedStore::toString).toList();
+    }
+
+    /** Opens stores as a command does that has them after {@code --store}. */
+    StoreOpener openNamed(List<SimulatedStore> stores, ArchiveSettings settings) throws FsException, IOException {
+        return new StoreOpener(this::open, host, OPEN_NANOS).openNamed(places(stores), settings);
+    }
+
+    /** Returns the stores of an agent that has all after {@code --store}. */
+    AgentStores agentStores() {
+        return new AgentStores(places(world.stores), this::open);
     }
 
     /** All that it has printed. */

@@ -8,47 +8,57 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.restore.RestoreStores;
 import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.StoreOpener;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
 
 /** Makes a new volume of the stores, as {@code scoutfs archive restore} does, and checks it. */
 final class Restore {
     private final World world;
-    private final SimulatedStore source;
-    private final CatalogState state;
 
-    private Restore(World world, SimulatedStore source, CatalogState state) {
+    /** The time after {@code --at}; null for the latest state. */
+    private final @Nullable Long at;
+
+    /** The state that the command has chosen, and the store that has it. */
+    private CatalogState state;
+
+    private SimulatedStore source;
+
+    private Restore(World world, @Nullable Long at) {
         this.world = world;
-        this.source = source;
-        this.state = state;
+        this.at = at;
     }
 
-    /** Of the latest state or an earlier one; null if no store has one that is sound. */
+    /** Draws a time for which a store has a sound state. Returns null if it finds none. */
     static @Nullable Restore choose(World world) throws IOException {
         for (SimulatedStore store : world.stores) {
             List<CatalogState> states = store.catalog().states();
-            if (states.isEmpty()) {
-                continue;
-            }
-            CatalogState state = world.oneIn(2)
-                    ? states.getLast()
-                    : store.catalog().at(world.any(states).unixSeconds());
-            if (!store.wasDamaged(state)) {
-                if (!state.equals(states.getLast())) {
-                    world.count(Event.RESTORE_AT);
+            if (!states.isEmpty()) {
+                Restore restore = new Restore(
+                        world, world.oneIn(2) ? null : world.any(states).unixSeconds());
+                if (restore.soundState(store) != null) {
+                    return restore;
                 }
-                if (store != world.stores.getFirst()) {
-                    world.count(Event.RESTORE_FROM_SECOND_CATALOG);
-                }
-                return new Restore(world, store, state);
             }
         }
         return null;
+    }
+
+    /** Returns the state that a store has for the time of this restore; null if it has none, or a damaged one. */
+    private @Nullable CatalogState soundState(SimulatedStore store) throws IOException {
+        CatalogState found =
+                at == null ? store.catalog().latest() : store.catalog().at(at);
+        return found == null || store.wasDamaged(found) ? null : found;
     }
 
     /** Restores from stores that are read-only, and reads all files. Leaves the world as it was. */
@@ -96,27 +106,31 @@ final class Restore {
     }
 
     private KnownTree fill(VolumeLife life, boolean drill) throws Exception {
-        world.note("restore of " + state + " of " + source);
-        StoredTree expected = new StoredTree(world, source, state, world.stores);
+
         Machine machine = life.machines.getFirst();
         life.cluster.run(machine.node::mount);
         ProcessLife process = machine.process(ProcessLife.Role.RESTORE);
         process.readOnly = drill;
         Map<String, Outcome> listed = new TreeMap<>();
+        StoredTree[] expected = new StoredTree[1];
         life.await(process.start("restore", () -> {
-            List<ArchiveStore> stores = process.open(world.stores);
-            ArchiveStore first = stores.get(world.stores.indexOf(source));
-            Catalog catalog = new Catalog(
-                    first.storage(), process.host().clock(), process.host().random()::nextLong);
-            VolumeFromStore.Result result = VolumeFromStore.fill(
-                    RestorePlan.ofVolume(stores, catalog, state),
-                    machine.node.get().vfs(),
-                    process.volume(),
-                    (_, _) -> {},
-                    file -> listed.put(file.path(), file.outcome()));
-            assertThat(result.leftOut()).isZero();
-            for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores) {
-                Handover.toRestored(process.host(), store, state, life.fsid);
+            try (StoreSet stores = open(process)) {
+                RestorePlan plan = plan(process, stores, drill);
+                expected[0] = new StoredTree(world, source, state, world.stores);
+                requireNewest(expected[0]);
+                Volume volume = process.volume();
+                VolumeFromStore.Result result = VolumeFromStore.fill(
+                        plan,
+                        machine.node.get().vfs(),
+                        volume,
+                        (_, _) -> {},
+                        file -> listed.put(file.path(), file.outcome()));
+                assertThat(result.leftOut()).isZero();
+                ArchiveSettings.change(
+                        volume, stores.clock(), present -> present.stores().isEmpty() ? stores.settings() : present);
+                for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores.all()) {
+                    Handover.toRestored(process.host(), store, state, life.fsid);
+                }
             }
         }));
         life.cluster.run(machine.node::unmount);
@@ -124,10 +138,69 @@ final class Restore {
             assertThat(life.cluster.check().problems()).isEmpty();
         }
         life.mount();
-        KnownTree tree =
-                life.cluster.call(() -> expected.restored(machine.volume(), SeenTree.of(machine.node.vfs()), listed));
+        KnownTree tree = life.cluster.call(
+                () -> expected[0].restored(machine.volume(), SeenTree.of(machine.node.vfs()), listed));
         world.throwFinding();
         return tree;
+    }
+
+    /** One store is enough to name if it knows the others. After the loss of a store, {@code --only} is given. */
+    private StoreSet open(ProcessLife process) throws FsException, IOException {
+        SimulatedStore one = world.any(world.stores);
+        ArchiveSettings known = ArchiveSettings.read(one.direct());
+        boolean alone = world.stores.size() > 1 && !known.stores().isEmpty() && world.oneIn(2);
+        if (alone) {
+            world.count(Event.RESTORE_FINDS_OTHER_STORE);
+        }
+        StoreOpener named = process.openNamed(alone ? List.of(one) : world.stores, ArchiveSettings.NONE);
+        StoreSet stores = RestoreStores.open(
+                        named,
+                        ArchiveSettings.NONE,
+                        world.stores.size() == 1,
+                        process.host().clock().wallTime().seconds())
+                .requireAll();
+        assertThat(stores.all()).as("the stores of a restore").hasSameSizeAs(world.stores);
+        return stores;
+    }
+
+    private RestorePlan plan(ProcessLife process, StoreSet stores, boolean drill) throws FsException, IOException {
+        Catalogs catalogs = Catalogs.of(stores, process.log::info);
+        if (!drill) {
+            catalogs.requireNewest();
+        }
+        RestorePlan plan = catalogs.use(at, (catalog, tried) -> RestorePlan.ofVolume(stores, catalog, tried));
+        state = plan.state();
+        for (SimulatedStore store : world.stores) {
+            source = store.catalog().states().contains(state) ? store : source;
+        }
+        world.note("restore of " + state + " of " + source);
+        if (!state.equals(source.catalog().latest())) {
+            world.count(Event.RESTORE_AT);
+        }
+        if (source != world.stores.getFirst()) {
+            world.count(Event.RESTORE_FROM_SECOND_CATALOG);
+        }
+        return plan;
+    }
+
+    /** No store has a later tree for that time. Only a state that got a wrong time can be taken for older or newer. */
+    private void requireNewest(StoredTree chosen) throws FsException, IOException {
+        world.require(at == null || state.unixSeconds() <= at, "a restore as of %s takes %s", at, state);
+        for (SimulatedStore store : world.stores) {
+            CatalogState other = soundState(store);
+            if (other != null && !source.misdated.contains(state) && !store.misdated.contains(other)) {
+                TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
+                world.require(
+                        chosen.moments.last() >= moments.first(),
+                        "a restore takes %s of %s, which is of %s, but %s has the newer %s, of %s",
+                        state,
+                        source,
+                        chosen.moments,
+                        store,
+                        other,
+                        moments);
+            }
+        }
     }
 
     private void readAll(VolumeLife life, KnownTree tree, boolean readOnly) {

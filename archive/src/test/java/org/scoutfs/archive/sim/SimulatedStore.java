@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,13 +31,17 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
-import org.scoutfs.host.HostClock;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.TestHost;
 
 /** A store with its faults, and what it has cost. Processes reach it through a {@link StoreClient}. */
 sealed class SimulatedStore permits TapeStore {
-    private static final HostClock UNUSED_CLOCK = TestHost.create(0).clock();
+    private static final Host UNUSED_HOST = TestHost.create(0);
+
+    /** No state takes so long to write, and no clock is wrong by less. */
+    private static final long MAX_STATE_SECONDS = 60;
 
     /** What is wrong with the whole store. */
     enum Fault {
@@ -81,6 +86,9 @@ sealed class SimulatedStore permits TapeStore {
 
     /** The last moment that there was when each state of the catalog was written. */
     final Map<CatalogState, Integer> published = new HashMap<>();
+
+    /** The states whose time is not that at which the volume had their tree. */
+    final Set<CatalogState> misdated = new HashSet<>();
 
     /** The moments that each state was found to be of. */
     final Map<CatalogState, TreeHistory.Span> found = new HashMap<>();
@@ -180,8 +188,13 @@ sealed class SimulatedStore permits TapeStore {
         return direct;
     }
 
+    /** As {@link #direct}. */
+    StoreSet alone() {
+        return StoreSet.of(List.of(direct), UNUSED_HOST);
+    }
+
     Catalog catalog() {
-        return new Catalog(objects, UNUSED_CLOCK, () -> 0);
+        return new Catalog(objects, UNUSED_HOST.clock(), () -> 0);
     }
 
     static boolean isContents(String object) {
@@ -195,7 +208,12 @@ sealed class SimulatedStore permits TapeStore {
         if (isContents(object) || object.startsWith(MovedObjects.PREFIX)) {
             copies.clear();
         } else if (object.startsWith("catalog/states/")) {
-            catalog().states().forEach(state -> published.putIfAbsent(state, world.history.last()));
+            for (CatalogState state : catalog().states()) {
+                if (published.putIfAbsent(state, world.history.last()) == null
+                        && Math.abs(state.unixSeconds() - world.seconds()) > MAX_STATE_SECONDS) {
+                    misdated.add(state);
+                }
+            }
         }
     }
 

@@ -69,7 +69,7 @@ final class StoredTree {
         for (CatalogState state : states) {
             if (!store.wasDamaged(state)) {
                 StoredTree stored = new StoredTree(world, store, state, List.of(store));
-                stored.checkPlan(store, RestorePlan.ofVolume(List.of(store.direct()), store.catalog(), state));
+                stored.checkPlan(store, RestorePlan.ofVolume(store.alone(), store.catalog(), state));
                 world.require(
                         !state.equals(states.getLast()) || stored.moments.last() >= store.promisedMoment,
                         "the latest state, %s, is of %s, but one of change %d was there",

@@ -3,6 +3,7 @@ package org.scoutfs.archive.sim;
 import java.util.List;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;
@@ -18,7 +19,10 @@ final class TapeCommands {
         ProcessLife process = world.any(life.machines).process(ProcessLife.Role.JOB);
         return process.start("tape", () -> {
             world.note(store + " " + kind + " " + arguments);
-            List<ArchiveStore> stores = process.open(world.stores);
+            List<ArchiveStore> stores = process.openNamed(world.stores, ArchiveSettings.NONE)
+                    .toSet(ArchiveSettings.NONE)
+                    .requireAll()
+                    .all();
             try (Libraries libraries = new Libraries(stores, process.tape(), process.host(), process.log::info)) {
                 JobSite site = new JobSite(stores, libraries, process.host(), null, JobKinds.ALL, process.log::info);
                 new JobClient(site, stores.get(world.stores.indexOf(store)), new Terminal(process.log))

@@ -49,7 +49,7 @@ class TapeMistakesTest {
                 Arguments.of(
                         new Mistake(
                                 "repack takes needed copies for dead",
-                                "archive/repack/NeededMembers.visit",
+                                "archive/tape/repack/NeededMembers.visit",
                                 "contains",
                                 Edit.TRUE),
                         "is gone|cannot be read|damaged copy|all files are in",

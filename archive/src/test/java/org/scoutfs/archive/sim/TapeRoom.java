@@ -182,10 +182,9 @@ final class TapeRoom {
     }
 
     private void label(TapeStore store, SimulatedCartridge cartridge) throws IOException {
-        Label label =
-                Label.create(host, store.direct().tape().store(), cartridge.barcode(), store.settings.blockBytes());
+        Label label = Label.create(host, store.data().store(), cartridge.barcode(), store.settings.blockBytes());
         Cartridge.label(elsewhere(cartridge), label);
-        store.direct().tape().cartridges().put(CartridgeRecord.of(label));
+        store.data().cartridges().put(CartridgeRecord.of(label));
         store.changed(TapeStore.RECORDS + label.barcode());
     }
 

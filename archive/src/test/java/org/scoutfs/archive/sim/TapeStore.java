@@ -26,6 +26,7 @@ import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.layout.TapeObject;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Limits;
@@ -181,7 +182,7 @@ final class TapeStore extends SimulatedStore {
     @Override
     StoredObject open(ArchiveStore store, Place place) throws IOException {
         try {
-            return store.open(place, (_, _, piece, part, to) -> {
+            return TapeStores.open(store, place, (_, _, piece, part, to) -> {
                 if (!peek(piece, part, to)) {
                     throw new DamagedObjectException(piece.address() + " cannot be read");
                 }

@@ -228,6 +228,13 @@ public final class TapeRecalls {
             return;
         }
         List<Entry> stuck = order.stuck(reach(), staging.roomBytes());
+        // While this agent lacks the lock of a store, another process may give a cartridge up.
+        stuck.stream()
+                .flatMap(entry -> order.spots(entry).stream())
+                .map(Spot::store)
+                .distinct()
+                .filter(writable.negate())
+                .forEach(store -> store.layout().forget());
         Set<Long> requested = requested(indexes, stuck);
         for (Entry entry : stuck) {
             if (!requested.contains(entry.file.ino())

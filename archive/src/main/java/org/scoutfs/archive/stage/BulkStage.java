@@ -52,6 +52,9 @@ public final class BulkStage implements AutoCloseable {
     /** Whether all files that were added have had their turn. */
     private volatile boolean requested;
 
+    /** Why a thread has died. Its files never get a result. */
+    private volatile @Nullable Throwable death;
+
     private record Named(long ino, @Nullable String path) {}
 
     /** @param acceptsOlder as for {@link Sources} */
@@ -64,8 +67,16 @@ public final class BulkStage implements AutoCloseable {
         this.threads = new Workers(
                 "archive-stage",
                 PLACES.threads(context.stores()),
-                context.stores().host().threads()::platform);
+                (name, work) -> context.stores().host().threads().platform(name, () -> guard(work)));
         this.queue = new RecallQueue(staging, threads, PLACES, RecallLane.NONE);
+    }
+
+    private void guard(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            death = e;
+        }
     }
 
     /** Adds all files of the volume, in the order of their last changes, which is that of packs. */
@@ -159,6 +170,9 @@ public final class BulkStage implements AutoCloseable {
         Map<Long, RecallResult> results = new ConcurrentHashMap<>();
         queue.request(offline, 0, (ino, _, result) -> results.put(ino, result));
         while (results.size() < offline.size()) {
+            if (death != null) {
+                throw new IllegalStateException("a thread that stages has died: " + death, death);
+            }
             queue.poll();
             queue.await(PROGRESS_NANOS, () -> results.size() == offline.size());
             log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "

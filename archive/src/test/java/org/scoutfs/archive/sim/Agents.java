@@ -1,5 +1,6 @@
 package org.scoutfs.archive.sim;
 
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.tape.agent.TapeWork;
+import org.scoutfs.error.FsException;
 
 /** The real {@link Agent} on each host of a volume. */
 final class Agents {
@@ -99,13 +101,16 @@ final class Agents {
                     process.log,
                     _ -> process.volume(),
                     TapeWork.of(process.tape()));
+            boolean notOpened = false;
             try {
                 if (!one.stopped) {
                     one.agent.run();
                 }
-            } finally {
+            } catch (FsException | IOException e) {
                 // An agent that can open none of its stores at its start ends.
-                boolean notOpened = process.hasMetFault && !process.said().matches("(?s).*(archiving|staging for) .*");
+                notOpened = process.isFaultIn(ProcessLife.messages(e)) && !hasBegun(process);
+                throw e;
+            } finally {
                 world.require(
                         one.stopped || process.isKilled() || notOpened,
                         "an agent has ended by itself: %s",
@@ -113,6 +118,11 @@ final class Agents {
                 world.require(!process.said().contains(" has died"), "%s", process.said());
             }
         });
+    }
+
+    /** Whether an agent has opened its stores. */
+    static boolean hasBegun(ProcessLife agent) {
+        return agent.said().contains(" at /volume ");
     }
 
     /** As SIGTERM. */

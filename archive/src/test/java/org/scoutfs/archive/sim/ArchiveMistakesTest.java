@@ -1,6 +1,7 @@
 package org.scoutfs.archive.sim;
 
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,9 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.sim.Mistake;
 import org.scoutfs.sim.Mistake.Edit;
 
-/**
- * Faults that the archive once had, or could have, are planted in it, and each is found by one of the seeds 1 to 100.
- */
+/** Faults that the archive once had, or could have, are planted in it, and each is found within 100 seeds. */
 @Tag("system")
 @ExtendWith(QuietEngine.class)
 class ArchiveMistakesTest {
@@ -21,110 +20,146 @@ class ArchiveMistakesTest {
     @TempDir
     private Path dir;
 
-    /** Each with the first seed that finds it. If the simulation has changed since, the others are tried. */
+    /**
+     * Each with a seed that finds it, and the features that this takes. If the simulation has changed since, the others
+     * are tried.
+     */
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 leftOut(
-                        4,
+                        5,
                         "a store through a mapping loses the offline blocks",
                         "record/OfflineContents.of",
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
-                        37,
+                        46,
                         "a volume that went back to snapshots is not noticed",
                         "record/History.begin",
                         "whyBroken",
-                        "none of the trees|all files are in|everything is archived|is current"),
+                        "none of the trees|all files are in|everything is archived|is current",
+                        Feature.SNAPSHOTS),
                 replaced(
                         32,
                         "a restore guesses by number, version and size",
                         "restore/ContentsChoice.copies",
                         "of",
                         "never had|guesses",
-                        "sim/GuessedRecords"),
+                        "sim/GuessedRecords",
+                        Feature.RESTORES),
                 leftOut(
                         10,
                         "a file that changes before its record is set gets nothing",
                         "copy/Records.setAlone",
                         "setRecord",
-                        "busy files are saved"),
+                        "busy files are saved",
+                        Feature.BUSY_FILES),
                 leftOut(
-                        11,
+                        1,
                         "a file that is saved by rename gets nothing",
                         "agent/CatalogWork.update",
                         "saveBusyNames",
-                        "busy files are saved"),
+                        "busy files are saved",
+                        Feature.BUSY_FILES),
                 leftOut(
                         4,
                         "a restore does not name the files that it leaves empty",
                         "restore/VolumeFromStore.fill",
                         "list",
-                        "lists it as null"),
+                        "lists it as null",
+                        Feature.RESTORES),
+                leftOut(
+                        4,
+                        "a restore takes the first catalog, however old",
+                        "stores/Catalogs.use",
+                        "sort",
+                        "has the newer",
+                        Feature.RESTORES,
+                        Feature.TWO_STORES),
                 leftOut(
                         5,
                         "verify does not read the catalog",
                         "verify/Verifier.verifyAll",
                         "verifyCatalog",
-                        "damaged copies and states"),
+                        "damaged copies and states",
+                        Feature.DAMAGE),
                 leftOut(
-                        38,
+                        7,
                         "release does not read the copy back",
                         "release/Releaser.check",
                         "requireSound",
-                        "has a damaged copy"),
+                        "has a damaged copy",
+                        Feature.DAMAGE),
                 leftOut(
-                        19,
+                        31,
                         "other users can read a store in a directory",
                         "agent/StoreReport.keepPrivate",
                         "makePrivate",
-                        "has the permissions"),
+                        "has the permissions",
+                        Feature.DIRECTORY),
                 leftOut(
                         5,
                         "a dry run of prune counts the states that it would remove",
                         "catalog/CatalogPruner.removeStates",
                         "addAll",
-                        "the dry run has announced"),
+                        "the dry run has announced",
+                        Feature.PRUNE),
                 replaced(
                         5,
                         "prune keeps what removed files in segments name",
                         "catalog/StateInodes.readAll",
                         "existing",
                         "after prune",
-                        "catalog/WithRemovedInodes"),
+                        "catalog/WithRemovedInodes",
+                        Feature.PRUNE),
                 leftOut(
                         5,
                         "prune keeps a pack that it has written anew",
                         "prune/Repacker.finish",
                         "add",
-                        "after prune|larger"),
-                leftOut(74, "a pinned file is released", "release/Releaser.held", "pinnedUntil", "it is pinned"),
+                        "after prune|larger",
+                        Feature.PRUNE),
+                leftOut(
+                        74,
+                        "a pinned file is released",
+                        "release/Releaser.held",
+                        "pinnedUntil",
+                        "it is pinned",
+                        Feature.WISHES),
                 leftOut(
                         31,
                         "a file that a rule leaves out gets no mark",
                         "copy/CopyPlanner.markExcluded",
                         "change",
-                        "all files are in|its users ask for|lacks"),
+                        "all files are in|its users ask for|lacks",
+                        Feature.WISHES),
                 leftOut(
                         14,
                         "stage requests are not served",
                         "stage/RequestedRecalls.readWindow",
                         "request",
-                        "its users ask for"));
+                        "its users ask for",
+                        Feature.WISHES));
     }
 
-    private static Arguments leftOut(long seed, String name, String where, String call, String finding) {
-        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.LEFT_OUT), finding, seed);
+    private static Arguments leftOut(
+            long seed, String name, String where, String call, String finding, Feature... needed) {
+        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.LEFT_OUT), finding, seed, Set.of(needed));
     }
 
-    private static Arguments replaced(long seed, String name, String where, String call, String finding, String by) {
-        return Arguments.of(new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by), finding, seed);
+    private static Arguments replaced(
+            long seed, String name, String where, String call, String finding, String by, Feature... needed) {
+        return Arguments.of(
+                new Mistake(name, "archive/" + where, call, Edit.REPLACED, "archive/" + by),
+                finding,
+                seed,
+                Set.of(needed));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    void isFound(Mistake mistake, String finding, long recorded) throws Exception {
+    void isFound(Mistake mistake, String finding, long recorded, Set<Feature> needed) throws Exception {
 
-        SeedRange.requireFinding(mistake, "run", dir, finding, recorded);
+        SeedRange.requireFinding(mistake, "run", dir, finding, recorded, needed);
     }
 }

@@ -3,7 +3,6 @@ package org.scoutfs.archive.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,18 +33,10 @@ class ArchiveSimulationTest {
     @Test
     @Tag("slow")
     void aRangeOfSeedsFindsNothingAndHasAllEvents() {
-        Set<Event> occurred = SeedRange.run(FIRST, ROUNDS, (seed, log) -> ArchiveSimulation.run(seed, dir, log));
-        if (ROUNDS >= 100) {
-            Set<Event> expected = Event.withoutTape();
-            if (ROUNDS < 1000) {
-                // each is in at most five seeds of a hundred
-                expected.removeAll(List.of(
-                        Event.RELEASE_REFUSED,
-                        Event.READ_OF_LOST_FILE,
-                        Event.VERSION_1,
-                        Event.RESTORE_FROM_SECOND_CATALOG));
-            }
-            assertThat(occurred).containsAll(expected);
-        }
+        SeedRange.run(
+                FIRST,
+                ROUNDS,
+                ROUNDS >= 100 ? Event.withoutTape() : Set.of(),
+                (seed, log) -> ArchiveSimulation.run(seed, dir, log));
     }
 }

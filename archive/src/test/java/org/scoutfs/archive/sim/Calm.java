@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.agent.AgentOptions;
@@ -50,7 +51,11 @@ final class Calm {
         if (world.damaged) {
             repair();
         }
+        Outage outage = Outage.prepare(world, life, this);
         awaitArchived();
+        if (outage != null) {
+            outage.run();
+        }
         stopAgents();
         archiveKnownChanges();
         if (world.has(Feature.IDLE_HOURS) && !world.has(Feature.DIRECTORY)) {
@@ -63,7 +68,42 @@ final class Calm {
         if (world.has(Feature.PRUNE)) {
             FinalPrune.run(world, life);
         }
+        if (world.has(Feature.DAMAGE)) {
+            damageLastCopies();
+        } else if (world.stores.size() > 1 && !world.damaged && !refusesObjects() && world.oneIn(2)) {
+            new FinalRetirement(world, life, this).run();
+        }
         readAll();
+    }
+
+    /** Damages all copies of an online file, which a release then has to keep, and of an offline one, which is lost. */
+    private void damageLastCopies() throws Exception {
+        List<Node> two = List.of(addFile(), addFile());
+        ReleasePolicy policy = agents.policy;
+        agents.policy = ReleasePolicy.NEVER;
+        life.await(life.commands.runOnce(false));
+        agents.policy = policy;
+        life.await(life.commands.release(List.of(two.getLast()), false));
+        for (Node file : two) {
+            for (SimulatedStore store : world.stores) {
+                ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
+                if (store.read(record) != null) {
+                    store.damage(record);
+                }
+            }
+        }
+        life.await(life.commands.release(List.of(two.getFirst()), false));
+    }
+
+    /** Adds a small file, durably. */
+    Node addFile() throws Exception {
+        Set<Integer> before = Set.copyOf(world.history.now().nodes.keySet());
+        life.cluster.run(() -> life.user.addFile(first.node.vfs()));
+        life.cluster.run(life.programs::sync);
+        return files().stream()
+                .filter(file -> !before.contains(file.id))
+                .findFirst()
+                .orElseThrow();
     }
 
     List<Node> files() {
@@ -79,9 +119,8 @@ final class Calm {
             // one that was stopped may end only now
             agents.startAll(false);
             return life.programs.areOver()
-                    && life.machines.stream()
-                            .allMatch(machine -> machine.processes.stream()
-                                    .allMatch(process -> process.isEnded() || process == agents.on(machine)));
+                    && life.machines.stream().allMatch(machine -> machine.processes.stream()
+                            .allMatch(process -> process.isEnded() || process == agents.on(machine)));
         });
     }
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.prune.Prune;
@@ -11,7 +13,7 @@ import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.release.NamedReleases;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.rules.Exclusion;
+import org.scoutfs.archive.retire.Retirement;
 import org.scoutfs.archive.sim.KnownTree.Contents;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.stage.BulkStage;
@@ -26,8 +28,6 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
 /** The commands of an administrator, each as a process that runs beside all else and checks its own result. */
@@ -52,7 +52,7 @@ final class Commands {
         this.life = life;
     }
 
-    /** A command fails only if a request to a store has. */
+    /** Starts a command that has its stores after {@code --store}. */
     private ProcessLife start(String name, ProcessLife.Role role, List<SimulatedStore> stores, Command command) {
         return start(name, role, process -> {
             Volume volume = process.volume();
@@ -64,14 +64,19 @@ final class Commands {
         });
     }
 
+    /** A command fails only with a message that names a fault or damage which it has met. */
     private ProcessLife start(String name, ProcessLife.Role role, Main main) {
+        long start = world.nanos.getAsLong();
         ProcessLife process = world.any(life.machines).process(role);
         return process.start(name, () -> {
             try {
                 main.run(process);
             } catch (IOException | FsException e) {
-                boolean releasedMeanwhile = e instanceof FsException fs && fs.errno() == Errno.EAGAIN;
-                boolean damage = e instanceof DamagedObjectException && world.damaged;
+                String message = ProcessLife.messages(e);
+                boolean releasedMeanwhile = name.equals("stage")
+                        && message.startsWith("files go offline again")
+                        && world.wishes.wasAnyReleasedAgainSince(start);
+                boolean damage = e instanceof DamagedObjectException && isDamageIn(message);
                 boolean otherHistory = name.equals("prune")
                         && e.getMessage().contains("is not pruned, since the volume went back")
                         && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));
@@ -79,33 +84,66 @@ final class Commands {
                         && process.hasMetIdleDrives
                         && e.getMessage().startsWith("files on tape are requested, and come when an agent");
                 boolean excused = releasedMeanwhile || damage || otherHistory || noAgent;
-                if (!process.isKilled() && !process.hasMetFault && !excused) {
-                    world.found(new AssertionError(name + " fails without a fault", e));
+                if (!process.isKilled() && !process.isFaultIn(message) && !excused) {
+                    world.found(new AssertionError(name + " fails without a fault: " + message, e));
                 }
                 throw e;
             }
         });
     }
 
-    private boolean mayFindDamage(ProcessLife process) {
-        return process.hasMetFault || world.damaged;
+    private boolean isDamageIn(String message) {
+        return world.stores.stream().anyMatch(store -> store.isDamageIn(message));
+    }
+
+    /**
+     * Each file that a command names as failed has a damaged copy, or its line names damage or a fault.
+     *
+     * @param words follow the name of the file
+     * @param failed how many files the command has counted
+     */
+    private void requireReasons(ProcessLife process, String words, long failed, long startNanos) {
+        Matcher line = Pattern.compile("\\(inode (\\d+)\\)" + words + "(.*)").matcher(process.said());
+        long named = 0;
+        for (; line.find(); named++) {
+            long ino = Long.parseLong(line.group(1));
+            String why = line.group(2);
+            world.require(
+                    world.stores.stream().anyMatch(store -> store.hasDamagedCopyOf(ino))
+                            || isDamageIn(why)
+                            || process.isFaultIn(why)
+                            || why.contains("something else releases it")
+                                    && world.wishes.wasReleasedSince(ino, startNanos),
+                    "%s fails for a sound file: %s",
+                    process.role,
+                    line.group());
+        }
+        world.require(
+                named >= failed || process.isKilled(),
+                "%s names %d of %d failed files: %s",
+                process.role,
+                named,
+                failed,
+                process.said());
     }
 
     ProcessLife stage() {
+        long start = world.nanos.getAsLong();
         return start("stage", ProcessLife.Role.STAGE, world.stores, (process, context) -> {
             try (BulkStage all = new BulkStage(context, false)) {
                 all.addAll();
-                long failed = all.finish();
-                world.require(
-                        failed == 0 || mayFindDamage(process) || process.said().contains("something else releases it"),
-                        "stage fails: %s",
-                        process.said());
+                requireReasons(process, ": ", all.finish(), start);
                 world.count(Event.STAGE_COMMAND);
             }
         });
     }
 
     ProcessLife release(boolean dryRun) {
+        return release(world.history.at(world.history.done()).files(), dryRun);
+    }
+
+    ProcessLife release(List<Node> files, boolean dryRun) {
+        long start = world.nanos.getAsLong();
         return start(
                 "release",
                 dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.RELEASE,
@@ -114,12 +152,13 @@ final class Commands {
                     Releaser releaser = new Releaser(context, _ -> false, dryRun);
                     NamedReleases releases = new NamedReleases(releaser, process.log);
                     boolean alone = world.oneIn(2);
-                    for (Node file : world.history.at(world.history.done()).files()) {
+                    for (Node file : files) {
                         releases.add("inode " + file.ino, file.ino, alone);
                     }
                     boolean _ = releases.finish();
-                    if (process.log.get(AgentCount.RELEASES_REFUSED) > 0) {
-                        world.require(mayFindDamage(process), "release refuses: %s", process.said());
+                    long refused = process.log.get(AgentCount.RELEASES_REFUSED);
+                    if (refused > 0) {
+                        requireReasons(process, " is not released: ", refused, start);
                         world.count(Event.RELEASE_REFUSED);
                     }
                     world.count(dryRun ? Event.DRY_RUN : Event.RELEASE_COMMAND);
@@ -149,7 +188,7 @@ final class Commands {
             if (verifier.damaged() > 0) {
                 // a restored file may be in only one of the stores
                 world.require(
-                        mayFindDamage(process) || world.restored && world.stores.size() > 1,
+                        world.damaged || world.restored && world.stores.size() > 1,
                         "verify finds damage: %s",
                         process.said());
                 world.count(Event.DAMAGE_FOUND);
@@ -179,6 +218,19 @@ final class Commands {
         });
     }
 
+    /** {@code store retire}. It has to succeed, unless it is killed. */
+    ProcessLife retire(SimulatedStore store, SimulatedStore heir) {
+        return start("retire", ProcessLife.Role.RETIRE, world.stores, (process, context) -> {
+            StoreSet stores = context.stores();
+            Retirement.Result result = new Retirement(
+                            context,
+                            stores.store(store.direct().id()),
+                            stores.store(heir.direct().id()))
+                    .run();
+            world.require(result.failed() == 0, "retire fails: %s", process.said());
+        });
+    }
+
     /** {@code run --once}, or {@code run --dry-run}. */
     ProcessLife runOnce(boolean dryRun) {
         AgentOptions options = life.agents.options(false, !dryRun, dryRun);
@@ -196,7 +248,7 @@ final class Commands {
             try {
                 if (agent.run() && !dryRun) {
                     for (SimulatedStore store : world.stores) {
-                        requireArchived(process, store, durable, "run --once has succeeded");
+                        requireArchived(process, store, durable, start, "run --once has succeeded");
                     }
                 }
                 world.count(dryRun ? Event.DRY_RUN : Event.AGENT_RUN_ONCE);
@@ -213,33 +265,34 @@ final class Commands {
     ProcessLife status(SimulatedStore store, Consumer<Boolean> empty) {
         return start("status", ProcessLife.Role.QUERY, List.of(store), (process, context) -> {
             int durable = world.history.uncertain().first();
+            long start = world.nanos.getAsLong();
             ArchiveStore open = context.stores().all().getFirst();
             ArchiveProgress _ = ArchiveProgress.of(open, context.clock());
             ArchiveBacklog backlog = ArchiveBacklog.of(context.volume(), open);
             boolean nothing = backlog.files() == 0 && !backlog.more();
             world.count(nothing ? Event.BACKLOG_EMPTY : Event.BACKLOG_NOT_EMPTY);
             if (nothing) {
-                requireArchived(process, store, durable, "status says that everything is archived");
+                requireArchived(process, store, durable, start, "status says that everything is archived");
             }
             empty.accept(nothing);
         });
     }
 
-    /** {@link SettledWishes} checks that a file is left out only as its rule says. */
-    private static boolean isLeftOut(ProcessLife process, Node file, SimulatedStore store) throws FsException {
-        FileFacts facts = VolumeLife.facts(process.machine, file.ino);
-        return facts != null && Exclusion.isMarked(facts, store.direct().id());
+    /** Whether a rule has kept a file out of a store while a command ran. The marks of the product do not count. */
+    private boolean isLeftOut(Node file, SimulatedStore store, long startNanos) {
+        return world.wishes.since(file.ino, startNanos).stream()
+                .anyMatch(rule -> !rule.stores().contains(store));
     }
 
     /** Of all contents that were durable at a moment and have not changed. Later states have to have them. */
-    private void requireArchived(ProcessLife process, SimulatedStore store, int moment, String claim)
+    private void requireArchived(ProcessLife process, SimulatedStore store, int moment, long startNanos, String claim)
             throws FsException {
         TreeHistory history = world.history;
         List<Contents> archived = new ArrayList<>();
         for (Node file : history.at(moment).files()) {
             boolean covered = life.isArchived(process.machine, file, store);
             Node now = history.now().nodes.get(file.id);
-            if (now != null && now.contents == file.contents && (covered || !isLeftOut(process, file, store))) {
+            if (now != null && now.contents == file.contents && (covered || !isLeftOut(file, store, startNanos))) {
                 world.require(covered || process.isKilled(), "%s, but %s lacks %s", claim, store, file);
                 archived.add(file.contents);
             }

@@ -4,7 +4,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.AgentStores;
@@ -37,8 +43,11 @@ final class ProcessLife {
     /** Cannot write to stores, as with a read-only mount or key. */
     boolean readOnly;
 
-    /** Whether a request of it has failed by a fault of a store. */
-    boolean hasMetFault;
+    /** The stores at which a request of it has failed or hung by a fault. */
+    final Set<SimulatedStore> faultyStores = new HashSet<>();
+
+    boolean hasMetHang;
+    boolean hasMetDriveFault;
 
     /** Whether it has asked for the lock of a tape store while no process had it, and so the drives. */
     boolean hasMetIdleDrives;
@@ -47,6 +56,10 @@ final class ProcessLife {
     final List<CommittedChanges> opened = new ArrayList<>();
 
     private final StringBuilder said = new StringBuilder();
+
+    /** When it has read each object with contents, or asked for the checksum of a cold one. */
+    private final Map<String, NavigableSet<Long>> checkedNanos = new HashMap<>();
+
     private final Host host;
     private long callsLeft = Long.MAX_VALUE;
     private long stepsLeft = Long.MAX_VALUE;
@@ -65,6 +78,7 @@ final class ProcessLife {
         RESTORE,
         RELEASE,
         PRUNE,
+        RETIRE,
 
         /** A command of {@code scoutfs tape}. */
         JOB,
@@ -76,7 +90,7 @@ final class ProcessLife {
             String thread = Thread.currentThread().getName();
             return switch (this) {
                 case AGENT -> thread.matches("archive-(stage|request|copy|tape|recall|job).*");
-                case STAGE, VERIFY, RESTORE, JOB -> true;
+                case STAGE, VERIFY, RESTORE, RETIRE, JOB -> true;
                 case RELEASE, PRUNE, QUERY -> false;
             };
         }
@@ -152,7 +166,7 @@ final class ProcessLife {
     }
 
     private void failed(Throwable why) {
-        if (!isKilled()) {
+        if (!isKilled() && !(why instanceof Killed)) {
             world.found(why);
         }
     }
@@ -203,6 +217,27 @@ final class ProcessLife {
     /** Returns the stores of an agent that has all after {@code --store}. */
     AgentStores agentStores() {
         return new AgentStores(places(world.stores), this::open);
+    }
+
+    /** Whether a message reports a fault that this process has met. */
+    boolean isFaultIn(String message) {
+        return message.contains(StoreClient.INJECTED)
+                || hasMetHang && message.matches("(?s).*(has not answered|does not answer).*")
+                || hasMetDriveFault && message.contains("cannot write to the tapes");
+    }
+
+    /** Returns the messages of a failure and of its causes. */
+    static String messages(Throwable failure) {
+        return failure.getMessage() + (failure.getCause() == null ? "" : "; " + messages(failure.getCause()));
+    }
+
+    void checks(String object) {
+        checkedNanos.computeIfAbsent(object, _ -> new TreeSet<>()).add(world.nanos.getAsLong());
+    }
+
+    boolean hasChecked(String object, long fromNanos, long toNanos) {
+        Long last = checkedNanos.getOrDefault(object, new TreeSet<>()).floor(toNanos);
+        return last != null && last >= fromNanos;
     }
 
     /** All that it has printed. */

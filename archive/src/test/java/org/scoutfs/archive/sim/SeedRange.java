@@ -1,6 +1,7 @@
 package org.scoutfs.archive.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -21,16 +22,33 @@ import org.scoutfs.sim.Scenario;
 
 /** Runs seeds one after the other, and prints each finding. A single seed prints all that happens. */
 final class SeedRange {
+    /** A range grows to so many times its length while it lacks an event. */
+    private static final int MAX_EXTENSION = 4;
+
     private SeedRange() {}
 
-    /** Throws the first finding after the last seed. Returns what has occurred. */
-    static Set<Event> run(
-            long first, int rounds, BiFunction<Long, Consumer<String>, ArchiveSimulation.Result> simulation) {
+    /**
+     * Throws the first finding after the last seed.
+     *
+     * @param required events that have to occur. Each change of the code changes what seeds do, so more seeds run while
+     *     one is missing
+     */
+    static void run(
+            long first,
+            int rounds,
+            Set<Event> required,
+            BiFunction<Long, Consumer<String>, ArchiveSimulation.Result> simulation) {
         Map<Event, Integer> seedsWith = new EnumMap<>(Event.class);
         List<AssertionError> findings = new ArrayList<>();
         long traces = 0;
         long seconds = 0;
-        for (long seed = first; seed < first + rounds; seed++) {
+        long seed = first;
+        for (;
+                seed < first + rounds
+                        || seed < first + (long) MAX_EXTENSION * rounds
+                                && findings.isEmpty()
+                                && !seedsWith.keySet().containsAll(required);
+                seed++) {
             try {
                 ArchiveSimulation.Result result =
                         simulation.apply(seed, rounds == 1 ? System.out::println : Scenario.SILENT);
@@ -49,21 +67,27 @@ final class SeedRange {
         }
         System.out.printf(
                 "%d seeds from %d: %d findings, %d s of the clusters, trace %016x; seeds with each event: %s%n",
-                rounds, first, findings.size(), seconds, traces, seedsWith);
+                seed - first, first, findings.size(), seconds, traces, seedsWith);
         if (!findings.isEmpty()) {
             throw findings.getFirst();
         }
-        return seedsWith.keySet();
+        assertThat(seedsWith.keySet()).containsAll(required);
     }
 
     /**
-     * Plants a mistake, and runs the recorded seed, then the seeds 1 to 100.
+     * Plants a mistake, and runs the recorded seed, then up to 100 others that can find it.
+     * {@code -Dscoutfs.mistake=PATTERN} selects mistakes by their names.
      *
      * @param method of {@link ArchiveSimulation}
      * @param finding a pattern: other findings do not show that this mistake is found
+     * @param needed the features without which no seed finds it
      */
-    static void requireFinding(Mistake mistake, String method, Path dir, String finding, long recorded)
+    static void requireFinding(
+            Mistake mistake, String method, Path dir, String finding, long recorded, Set<Feature> needed)
             throws Exception {
+        assumeTrue(Pattern.compile(System.getProperty("scoutfs.mistake", ""))
+                .matcher(mistake.name())
+                .find());
         // loading only the archive anew saves seconds
         MistakenEngine engine = new MistakenEngine(
                 mistake, mistake.where().startsWith("archive/") ? "org.scoutfs.archive." : "org.scoutfs.");
@@ -75,7 +99,11 @@ final class SeedRange {
         Method run = engine.loadClass(ArchiveSimulation.class.getName())
                 .getDeclaredMethod(method, long.class, Path.class, Consumer.class);
         run.setAccessible(true);
-        for (long seed : LongStream.concat(LongStream.of(recorded), LongStream.rangeClosed(1, 100))
+        for (long seed : LongStream.concat(
+                        LongStream.of(recorded),
+                        LongStream.rangeClosed(1, 300)
+                                .filter(other -> World.features(other).containsAll(needed))
+                                .limit(100))
                 .distinct()
                 .toArray()) {
             try {

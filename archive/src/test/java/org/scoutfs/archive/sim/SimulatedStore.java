@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
@@ -31,8 +32,11 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.TestHost;
 
@@ -48,6 +52,10 @@ sealed class SimulatedStore permits TapeStore {
         NONE,
         DOWN,
         FULL,
+
+        /** No request ends until the fault does. */
+        HUNG,
+
         /** Some requests fail, before or after they take effect. */
         FLAKY
     }
@@ -115,6 +123,10 @@ sealed class SimulatedStore permits TapeStore {
     private final Map<ObjectName, Long> damagedNanos = new HashMap<>();
     private final Map<Place, SparseBytes> copies = new HashMap<>();
     private final Set<String> damagedObjects = new TreeSet<>();
+
+    /** The object that each damaged copy was in. */
+    private final Map<ObjectName, String> damagedIn = new HashMap<>();
+
     private final Set<String> damagedSegments = new TreeSet<>();
     private final ArchiveStore direct;
 
@@ -188,13 +200,24 @@ sealed class SimulatedStore permits TapeStore {
         return direct;
     }
 
-    /** As {@link #direct}. */
-    StoreSet alone() {
-        return StoreSet.of(List.of(direct), UNUSED_HOST);
+    /** As {@link #direct()}, for a restore from this store alone. */
+    StoreSet alone(ArchiveSettings settings) throws FsException, IOException {
+        return new StoreOpener(_ -> direct, UNUSED_HOST, 0)
+                .openNamed(List.of(name), settings)
+                .toSet(settings);
+    }
+
+    /** As {@link #direct()}, for a restore from several stores. */
+    static StoreSet together(List<SimulatedStore> stores) {
+        return StoreSet.of(stores.stream().map(SimulatedStore::direct).toList(), UNUSED_HOST);
     }
 
     Catalog catalog() {
-        return new Catalog(objects, UNUSED_HOST.clock(), () -> 0);
+        return catalog(objects);
+    }
+
+    static Catalog catalog(ObjectStorage storage) {
+        return new Catalog(storage, UNUSED_HOST.clock(), () -> 0);
     }
 
     static boolean isContents(String object) {
@@ -315,6 +338,7 @@ sealed class SimulatedStore permits TapeStore {
         }
         copies.clear();
         damagedObjects.add(object);
+        damagedIn.put(record.object(), object);
         countAsDamaged(record);
         world.count(Event.COPY_DAMAGED);
         world.note(name + " " + record.place());
@@ -331,8 +355,21 @@ sealed class SimulatedStore permits TapeStore {
         objects.put(object, bytes);
     }
 
-    boolean wasDamagedSince(ArchiveRecord record, long nanos) {
-        return damagedNanos.containsKey(record.object()) && damagedNanos.get(record.object()) >= nanos;
+    /** Whether a process has checked the object with a copy, not before a time, and the copy was damaged afterwards. */
+    boolean wasDamagedAfterCheck(ArchiveRecord record, ProcessLife process, long notBeforeNanos) {
+        String object = damagedIn.get(record.object());
+        return object != null
+                && process.hasChecked(this + "/" + object, notBeforeNanos, damagedNanos.get(record.object()));
+    }
+
+    boolean hasDamagedCopyOf(long ino) {
+        return damagedNanos.keySet().stream().anyMatch(copy -> copy.ino() == ino);
+    }
+
+    /** Whether a message names an object or a segment that was damaged. */
+    boolean isDamageIn(String message) {
+        return Stream.concat(damagedObjects.stream(), damagedSegments.stream())
+                .anyMatch(object -> message.contains(object.substring(object.lastIndexOf('/') + 1)));
     }
 
     boolean wasDamaged(ArchiveRecord record) {

@@ -20,7 +20,11 @@ import org.scoutfs.archive.store.LargeName;
 /** A {@link SimulatedStore} as one process has it, by the contract of {@link ObjectStorage}. */
 final class StoreClient implements ObjectStorage {
     private static final long MAX_REQUEST_NANOS = MILLISECONDS.toNanos(40);
+    private static final long HANG_POLL_NANOS = MILLISECONDS.toNanos(500);
     private static final int FLAKY_ONE_IN = 25;
+
+    /** The message of each injected failure has these words. */
+    static final String INJECTED = " fails as the test wants it: ";
 
     /** Which objects are in this place. */
     enum Holds {
@@ -64,8 +68,25 @@ final class StoreClient implements ObjectStorage {
         world().note(store + " " + verb + " " + name);
         world().require(name.isEmpty() || isHere(name), "%s of %s in the wrong place, %s", verb, name, location());
         store.requests += verb.equals("lock") ? 0 : 1;
+        hang();
         failIf(store.fault == SimulatedStore.Fault.DOWN, Event.STORE_DOWN);
         failIf(isFlaky(), Event.REQUEST_FAILED);
+    }
+
+    /** The request takes effect when the fault ends, however late that is, unless its process has ended. */
+    private void hang() {
+        if (store.fault != SimulatedStore.Fault.HUNG) {
+            return;
+        }
+        world().count(Event.STORE_HUNG);
+        process.faultyStores.add(store);
+        process.hasMetHang = true;
+        while (store.fault == SimulatedStore.Fault.HUNG) {
+            process.sleep(HANG_POLL_NANOS * world().pace);
+            if (process.isEnded()) {
+                throw new ProcessLife.Killed();
+            }
+        }
     }
 
     private boolean isFlaky() {
@@ -74,9 +95,12 @@ final class StoreClient implements ObjectStorage {
 
     private void failIf(boolean fails, Event why) throws IOException {
         if (fails) {
-            process.hasMetFault = true;
+            process.faultyStores.add(store);
+            if (store instanceof TapeStore) {
+                world().tape.interruptions++;
+            }
             world().count(why);
-            throw new IOException(location() + " fails as the test wants it: " + why);
+            throw new IOException(location() + INJECTED + why);
         }
     }
 
@@ -160,6 +184,12 @@ final class StoreClient implements ObjectStorage {
         failIf(isFlaky(), Event.REPLY_LOST);
     }
 
+    private void checked(String name) {
+        if (process != null && SimulatedStore.isContents(name)) {
+            process.checks(store + "/" + name);
+        }
+    }
+
     private void requireWarm(String name) throws IOException {
         if (objects.info(name) != null && store.isCold(name)) {
             throw new ColdObjectException(name, 0, store.restores.getOrDefault(name, 0L));
@@ -170,6 +200,7 @@ final class StoreClient implements ObjectStorage {
     public byte[] get(String name) throws IOException {
         request("get", name);
         requireWarm(name);
+        checked(name);
         return objects.get(name);
     }
 
@@ -177,6 +208,7 @@ final class StoreClient implements ObjectStorage {
     public void read(String name, long position, ByteBuffer to) throws IOException {
         request("read", name);
         requireWarm(name);
+        checked(name);
         int bytes = to.remaining();
         objects.read(name, position, to);
         store.fetchedBytes += SimulatedStore.isContents(name) ? bytes : 0;
@@ -202,6 +234,9 @@ final class StoreClient implements ObjectStorage {
         Info info = objects.info(name);
         if (info == null) {
             return null;
+        }
+        if (store.hasColdClass(name)) {
+            checked(name);
         }
         String checksum = store.coldAfterSeconds < 0 ? "" : checksum(objects.get(name));
         return new Info(name, info.bytes(), store.modifiedSeconds(name), store.isCold(name), checksum);

@@ -16,6 +16,7 @@ import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.sim.KnownTree.Contents;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -69,7 +70,8 @@ final class StoredTree {
         for (CatalogState state : states) {
             if (!store.wasDamaged(state)) {
                 StoredTree stored = new StoredTree(world, store, state, List.of(store));
-                stored.checkPlan(store, RestorePlan.ofVolume(store.alone(), store.catalog(), state));
+                stored.checkPlan(
+                        store, RestorePlan.ofVolume(store.alone(ArchiveSettings.NONE), store.catalog(), state));
                 world.require(
                         !state.equals(states.getLast()) || stored.moments.last() >= store.promisedMoment,
                         "the latest state, %s, is of %s, but one of change %d was there",

@@ -2,15 +2,11 @@ package org.scoutfs.archive.sim;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.sim.KnownTree.Node;
-import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.format.IndexMark;
-import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive;
 
@@ -36,7 +32,11 @@ final class TapeCalm {
             new SettledWishes(world, life, calm).run();
         }
         repairCatalogs();
+        Outage outage = Outage.prepare(world, life, calm);
         calm.awaitArchived();
+        if (outage != null) {
+            outage.run();
+        }
         if (world.damaged && room.hasRobot() && room.has(TapeFeature.JOBS)) {
             for (TapeStore store : room.tapeStores()) {
                 new TapeRepair(world, life, store).run();
@@ -44,7 +44,7 @@ final class TapeCalm {
             calm.awaitArchived();
         }
         archiveKnownChange();
-        room.tapeStores().forEach(this::requireFewCopies);
+
         if (room.losesWarmPlaces()) {
             awaitCatalogOnTape();
         }
@@ -88,17 +88,6 @@ final class TapeCalm {
         for (TapeStore store : room.tapeStores()) {
             int copies = store.pieces.size() - before.get(store);
             world.require(copies == 1, "%s has got %d copies for one new file", store, copies);
-        }
-    }
-
-    /** Contents are written once, and once more for each interruption at most. */
-    private void requireFewCopies(TapeStore store) {
-        Map<List<Object>, Integer> copies = new HashMap<>();
-        for (Set<TapePiece> pieces : store.pieces.values()) {
-            Member member = pieces.iterator().next().member();
-            List<Object> contents = List.of(member.file().inode(), member.file().dataVersion(), member.parts());
-            int count = copies.merge(contents, 1, Integer::sum);
-            world.require(count <= room.interruptions, "%s has %d copies of %s", store, count, member.file());
         }
     }
 

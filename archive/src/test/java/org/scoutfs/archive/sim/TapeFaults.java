@@ -52,7 +52,6 @@ final class TapeFaults {
         String kind = choice == 0 ? LibraryJobs.EXPORT : choice < 3 ? CartridgeCheck.KIND : Repack.KIND;
         List<String> arguments = choice == 3 ? List.of(barcode, Repack.RETIRE) : List.of(barcode);
         ProcessLife command = TapeCommands.start(world, life, store, kind, arguments);
-        room.interruptions++;
         if (room.has(TapeFeature.KILLS_AT_STEPS) && world.oneIn(3)) {
             command.killAfterSteps(world.random.nextInt(2 * MAX_STEPS));
         }
@@ -61,7 +60,6 @@ final class TapeFaults {
     private void failDevice() {
         if (room.hasRobot() && world.oneIn(5)) {
             room.library.failAfter(world.random.nextInt(10), world.any(OF_DRIVES));
-            room.interruptions++;
             world.count(Event.CHANGER_FAULT);
         } else {
             Fault fault = world.any(OF_DRIVES);
@@ -83,7 +81,6 @@ final class TapeFaults {
         if (!world.oneIn(3)) {
             SimulatedCartridge stuck = loaded != null && world.oneIn(2) ? loaded : anyCartridge();
             room.stick(stuck);
-            room.interruptions++;
             world.count(Event.CARTRIDGE_STUCK);
             world.note(stuck.barcode());
         }
@@ -99,7 +96,6 @@ final class TapeFaults {
 
     /** @return false if it is in a drive */
     private boolean takeOut(SimulatedCartridge cartridge) throws Exception {
-        room.interruptions++;
         return life.cluster.call(() -> {
             if (room.hasRobot()) {
                 return room.library.removeFromSlot(cartridge) || room.library.addressOf(cartridge) < 0;

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.sim;
 
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,6 +60,6 @@ class TapeMistakesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
     void isFound(Mistake mistake, String finding, long recorded) throws Exception {
-        SeedRange.requireFinding(mistake, "runWithTape", dir, finding, recorded);
+        SeedRange.requireFinding(mistake, "runWithTape", dir, finding, recorded, Set.of());
     }
 }

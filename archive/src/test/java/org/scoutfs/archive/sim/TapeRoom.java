@@ -22,6 +22,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.drives.NoCartridgeException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.TestHost;
+import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.device.Drive;
@@ -58,7 +59,7 @@ final class TapeRoom {
     /** Commands that move a tape or the robot. */
     long moves;
 
-    /** Faults and ends of writers: each may have files written again. */
+    /** Counts the failures and the ends of writers. Each may leave copies without records. */
     int interruptions;
 
     /** When a cartridge was stuck last; the future while one is. */
@@ -68,6 +69,10 @@ final class TapeRoom {
     private final Host host;
     private final Set<TapeFeature> features;
     private final Map<SimulatedCartridge, Integer> confirmed = new HashMap<>();
+
+    /** How many interruptions there had been at the last write to each tape file, by its barcode and number. */
+    private final Map<String, Integer> interruptionsAtWrite = new HashMap<>();
+
     private SimulatedDrive.@Nullable Fault fault;
     private int commandsBeforeFault;
 
@@ -229,6 +234,9 @@ final class TapeRoom {
         for (Matcher words = UNSEEN.matcher(line); words.find(); ) {
             asked.addAll(List.of(words.group(1).split(" ", -1)));
         }
+        if (line.contains("cannot write to the tapes")) {
+            interruptions++;
+        }
         if (line.contains("label more with")) {
             tapeStores().stream()
                     .filter(store -> line.contains(store.toString()))
@@ -245,6 +253,10 @@ final class TapeRoom {
     void beforeCommand(ProcessLife process, SimulatedDrive drive, boolean writes) {
         world.require(
                 !writes || !foreign.contains(drive.cartridge()), "%s writes on a foreign cartridge", process.role);
+        SimulatedCartridge cartridge = drive.cartridge();
+        if (writes && cartridge != null) {
+            interruptionsAtWrite.put(cartridge.barcode() + "/" + cartridge.filemarks(), interruptions);
+        }
         if (fault != null && (writes || fault != SimulatedDrive.Fault.WRITE_ERROR) && commandsBeforeFault-- <= 0) {
             world.count(
                     switch (fault) {
@@ -255,9 +267,14 @@ final class TapeRoom {
                     });
             drive.failAfter(0, fault);
             fault = null;
-            process.hasMetFault = true;
+            process.hasMetDriveFault = true;
             interruptions++;
         }
+    }
+
+    /** Returns how many interruptions there had been when an archive was written. Its index may come much later. */
+    int interruptionsBefore(Address archive) {
+        return interruptionsAtWrite.getOrDefault(archive.barcode() + "/" + archive.fileNumber(), interruptions);
     }
 
     /** Only a new label takes confirmed archives off a cartridge. Reads show if one of those was needed. */

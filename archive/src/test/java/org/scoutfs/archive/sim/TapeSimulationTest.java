@@ -3,6 +3,7 @@ package org.scoutfs.archive.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,10 @@ class TapeSimulationTest {
 
     private static final long FIRST = Long.getLong("scoutfs.seed", 1);
 
+    /** Fewer than one seed in twenty has one of these. */
+    private static final Set<Event> RARE = Set.of(
+            Event.WRONG_CARTRIDGE_INSERTED, Event.CARTRIDGE_VERIFIED, Event.CARTRIDGE_RETIRED, Event.COPY_MADE_ANEW);
+
     @TempDir
     private Path dir;
 
@@ -33,10 +38,10 @@ class TapeSimulationTest {
 
     @Test
     void aRangeOfSeedsFindsNothingAndHasAllEvents() {
-        Set<Event> occurred =
-                SeedRange.run(FIRST, ROUNDS, (seed, log) -> ArchiveSimulation.runWithTape(seed, dir, log));
-        if (ROUNDS >= 200) {
-            assertThat(occurred).containsAll(Event.ofTape());
+        Set<Event> required = ROUNDS >= 20 ? Event.ofTape() : EnumSet.noneOf(Event.class);
+        if (ROUNDS < 200) {
+            required.removeAll(RARE);
         }
+        SeedRange.run(FIRST, ROUNDS, required, (seed, log) -> ArchiveSimulation.runWithTape(seed, dir, log));
     }
 }

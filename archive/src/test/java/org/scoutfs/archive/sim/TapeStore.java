@@ -3,6 +3,7 @@ package org.scoutfs.archive.sim;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -58,7 +59,12 @@ final class TapeStore extends SimulatedStore {
     /** Tape files with a bad block, which may be in the index. */
     private final Set<String> damagedArchives = new HashSet<>();
 
+    private final Set<String> damagedCartridges = new HashSet<>();
+    private final Map<List<Object>, LastCopy> lastCopies = new HashMap<>();
     private int made;
+
+    /** The latest copy of some contents, with the counts of interruptions and losses when it was written. */
+    private record LastCopy(Address origin, int interruptions, int losses, boolean recorded) {}
 
     TapeStore(World world, int id, long fsid, TapeSettings settings) throws IOException {
         super(world, id, fsid, settings);
@@ -165,6 +171,9 @@ final class TapeStore extends SimulatedStore {
             if (member.isVoid()) {
                 world.count(Event.VOID_MEMBER);
             } else if (member.file().kind() == SourceFile.Kind.USER) {
+                if (!pieces.containsKey(origin)) {
+                    requireReason(origin, member);
+                }
                 pieces.computeIfAbsent(origin, _ -> new LinkedHashSet<>())
                         .add(new TapePiece(address, archive.place(), member));
                 if (member.piece() == 0 && member.origin() != null) {
@@ -276,8 +285,8 @@ final class TapeStore extends SimulatedStore {
                 damaged.add(origin);
             }
         });
+        damagedCartridges.add(barcode);
         world.damaged = true;
-        room.interruptions++;
         forgetCopies();
     }
 
@@ -288,7 +297,56 @@ final class TapeStore extends SimulatedStore {
 
     /** A release does not read the tape. */
     @Override
-    boolean wasDamagedSince(ArchiveRecord record, long nanos) {
+    boolean wasDamagedAfterCheck(ArchiveRecord record, ProcessLife process, long notBeforeNanos) {
         return wasDamaged(record);
+    }
+
+    @Override
+    boolean hasDamagedCopyOf(long ino) {
+        return super.hasDamagedCopyOf(ino)
+                || damaged.stream()
+                        .flatMap(origin -> pieces.get(origin).stream())
+                        .anyMatch(piece -> piece.member().file().inode() == ino);
+    }
+
+    @Override
+    boolean isDamageIn(String message) {
+        return super.isDamageIn(message) || damagedCartridges.stream().anyMatch(message::contains);
+    }
+
+    /** A file has got the record of a copy. */
+    void recorded(ArchiveRecord record) {
+        Address origin = TapeObject.origin(record.place());
+        lastCopies.replaceAll((_, copy) ->
+                copy.origin.equals(origin) ? new LastCopy(origin, copy.interruptions, copy.losses, true) : copy);
+    }
+
+    /**
+     * Contents are written again only if their copy was damaged, if the volume has lost its record, or if the writer
+     * was interrupted before it set one.
+     */
+    private void requireReason(Address origin, Member member) {
+        List<Object> contents = List.of(
+                member.file().inode(),
+                member.file().dataVersion(),
+                member.file().sizeBytes(),
+                member.parts());
+        LastCopy copy = new LastCopy(origin, room.interruptionsBefore(origin), world.losses, false);
+        LastCopy before = lastCopies.get(contents);
+        if (before != null && copy.interruptions < before.interruptions) {
+            // This is the earlier copy, whose index the interruption has delayed.
+            return;
+        }
+        lastCopies.put(contents, copy);
+        world.require(
+                before == null
+                        || damaged.contains(before.origin)
+                        || world.losses > before.losses
+                        || !before.recorded && copy.interruptions > before.interruptions,
+                "%s gets %s again at %s, after %s",
+                this,
+                member.file(),
+                origin,
+                before);
     }
 }

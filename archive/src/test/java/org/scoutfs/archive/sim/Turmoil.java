@@ -18,6 +18,12 @@ final class Turmoil {
     private static final long MAX_PAUSE_NANOS = SECONDS.toNanos(3);
     private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
+    private static final List<SimulatedStore.Fault> FAULTS = List.of(
+            SimulatedStore.Fault.HUNG,
+            SimulatedStore.Fault.DOWN,
+            SimulatedStore.Fault.FULL,
+            SimulatedStore.Fault.FLAKY);
+
     private final World world;
     private final VolumeLife life;
     private final List<Simulation.Body> steps = new ArrayList<>();
@@ -138,13 +144,13 @@ final class Turmoil {
         life.agents.stop(machine);
         if (held.isEmpty()
                 || !life.advanceUntil(SECONDS.toNanos(10), agent::isEnded)
-                || agent.hasMetFault
+                || agent.hasMetDriveFault
                 || agent.isKilled()) {
             return;
         }
         for (SimulatedStore store : held) {
             StoredTree latest = StoredTree.latest(world, store);
-            if (!store.hasDamagedSegment()) {
+            if (!store.hasDamagedSegment() && !agent.faultyStores.contains(store)) {
                 world.require(
                         latest != null && latest.moments.last() >= durable,
                         "after an orderly stop %s lacks change %d: %s",
@@ -160,7 +166,7 @@ final class Turmoil {
     private void changeStoreFault() {
         SimulatedStore store = world.any(world.stores);
         boolean well = store.fault == SimulatedStore.Fault.NONE;
-        store.fault = well ? world.any(List.of(SimulatedStore.Fault.values())) : SimulatedStore.Fault.NONE;
+        store.fault = well ? world.any(FAULTS) : SimulatedStore.Fault.NONE;
         world.note(store + " is " + store.fault);
     }
 

@@ -150,6 +150,7 @@ final class VolumeLife implements AutoCloseable {
     }
 
     private void cutPower() throws Exception {
+        world.losses++;
         cluster.losePower();
         if (operator != null) {
             operator.stop();

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.copy.Result;
 import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.sim.SimulatedBus;
@@ -36,10 +37,10 @@ final class WatchedBus implements ScsiBus {
         this.process = process;
         this.room = process.world.tape;
         this.bus = room.library.bus();
-        room.interruptions++;
     }
 
     void kill() {
+        room.interruptions++;
         bus.kill();
     }
 

@@ -49,8 +49,8 @@ final class WatchedVolume {
 
     private <T> T watch(Class<T> type, T object, long ino) {
         long openedNanos = world.nanos.getAsLong();
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     String name = method.getName();
                     if (name.equals("close") || name.equals("ident") || name.equals("fsid")) {
                         // the kernel closes the files of a dead process, and the others are no system calls
@@ -68,10 +68,10 @@ final class WatchedVolume {
                             return null;
                         }
                         if (name.equals("setRecord")) {
-                            checkRecord((String) arguments[1]);
+                            checkRecord((String) arguments[0], (String) arguments[1]);
                         } else if (name.equals("setRecords")) {
                             for (Object item : (List<?>) arguments[1]) {
-                                checkRecord(NameText.decode(((FileRequest.Item) item).value()));
+                                checkRecord((String) arguments[0], NameText.decode(((FileRequest.Item) item).value()));
                             }
                         }
                         if (object instanceof VolumeIndexes && name.equals("change")) {
@@ -82,6 +82,10 @@ final class WatchedVolume {
                         Object result = invoke(object, method, arguments);
                         if (process.isKilled() && result instanceof AutoCloseable opened) {
                             opened.close();
+                        }
+                        if (object instanceof Volume && name.equals("name")) {
+                            // The checks of messages need the number: a path may have changed since.
+                            return result + " (inode " + arguments[0] + ")";
                         }
                         if (result instanceof CommittedChanges changes) {
                             process.opened.add(changes);
@@ -107,16 +111,22 @@ final class WatchedVolume {
         }
     }
 
-    private void checkRecord(String text) throws IOException {
+    private void checkRecord(String attribute, String text) throws IOException {
         ArchiveRecord record = ArchiveRecord.parse(text);
         for (SimulatedStore store : world.stores) {
             if (record != null
-                    && store instanceof TapeStore
+                    && store instanceof TapeStore tape
                     && record.store() == store.direct().id()) {
                 world.require(
                         store.read(record) != null || store.wasDamaged(record),
                         "a record names %s, which no drive has confirmed",
                         record.place());
+                if (attribute.equals(store.direct().recordName())) {
+                    tape.recorded(record);
+                } else {
+                    // The file has changed under the writer, so this copy does not count.
+                    world.tape.interruptions++;
+                }
             }
         }
     }
@@ -187,11 +197,12 @@ final class WatchedVolume {
                 unsound);
     }
 
-    /** Only damage that came after the check of the copies began can be missed. */
+    /** Only damage that came after this process has checked that copy can be missed, and the check has to be recent. */
     private boolean mayBeMissed(SimulatedStore store, ArchiveRecord record, long openedNanos) {
-        // small files are checked together, before each is opened
+        // The files of a batch are checked before each is opened for its release.
         long checkedNanos = openedNanos - Wishes.CHECK_NANOS;
-        return store.wasDamagedSince(record, checkedNanos - (store.coldAfterSeconds < 0 ? 0 : CHECK_NANOS));
+        return store.wasDamagedAfterCheck(
+                record, process, checkedNanos - (store.coldAfterSeconds < 0 ? 0 : CHECK_NANOS));
     }
 
     private static boolean keepsStub(Stub stub, VolumeFile.@Nullable Range range, long size) {

@@ -35,6 +35,9 @@ final class Wishes {
     /** Which moment of the history was done at some times. */
     private final TreeMap<Long, Integer> moments = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
 
+    /** The latest time of a release that another one of the same file has followed. */
+    private long releasedBeforeNanos = Long.MIN_VALUE;
+
     /** Rules that may hold, until the next ones are certain to. */
     private record Period(KnownRules rules, long untilNanos) {}
 
@@ -132,7 +135,11 @@ final class Wishes {
 
     /** What a process that releases a file now can have found out about it. */
     List<KnownRules.Verdict> recent(long ino) {
-        long since = world.nanos.getAsLong() - CHECK_NANOS;
+        return since(ino, world.nanos.getAsLong() - CHECK_NANOS);
+    }
+
+    /** Returns what the rules have said of a file at any time since another. */
+    List<KnownRules.Verdict> since(long ino, long since) {
         List<KnownRules.Verdict> verdicts = new ArrayList<>();
         for (int moment = moments.floorEntry(since).getValue(); moment <= world.history.last(); moment++) {
             for (Period period : periods) {
@@ -145,10 +152,20 @@ final class Wishes {
     }
 
     void released(long ino) {
-        releasedNanos.put(ino, world.nanos.getAsLong());
+        Long before = releasedNanos.put(ino, world.nanos.getAsLong());
+        releasedBeforeNanos = before == null ? releasedBeforeNanos : Math.max(releasedBeforeNanos, before);
     }
 
     boolean wasJustReleased(long ino) {
-        return releasedNanos.getOrDefault(ino, Long.MIN_VALUE) >= world.nanos.getAsLong() - CHECK_NANOS;
+        return wasReleasedSince(ino, world.nanos.getAsLong() - CHECK_NANOS);
+    }
+
+    boolean wasReleasedSince(long ino, long nanos) {
+        return releasedNanos.getOrDefault(ino, Long.MIN_VALUE) >= nanos;
+    }
+
+    /** Whether any file was released twice since a time. */
+    boolean wasAnyReleasedAgainSince(long nanos) {
+        return releasedBeforeNanos >= nanos;
     }
 }

@@ -37,6 +37,9 @@ final class World {
     /** Whether any copy or segment has been damaged or lost. */
     boolean damaged;
 
+    /** How often the volume has lost what was not durable, or more. */
+    int losses;
+
     /** Whether the present volume was made of a store. */
     boolean restored;
 
@@ -54,8 +57,7 @@ final class World {
     World(long seed, boolean withTape, Consumer<String> log) {
         this.seed = seed;
         this.log = log;
-        // Random begins alike for seeds that follow each other
-        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.random = random(seed);
         this.features = Feature.draw(random);
         if (withTape) {
             TapeFeature.adapt(features, random);
@@ -63,6 +65,16 @@ final class World {
         note("features " + features);
         this.pace = withTape ? PacedClock.PACE : 1;
         this.tape = withTape ? new TapeRoom(this) : null;
+    }
+
+    /** {@link Random} begins alike for seeds that follow each other. */
+    private static Random random(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    /** Returns the features that a seed has without tape. */
+    static Set<Feature> features(long seed) {
+        return Feature.draw(random(seed));
     }
 
     boolean has(Feature feature) {

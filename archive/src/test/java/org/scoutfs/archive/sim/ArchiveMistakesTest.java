@@ -69,7 +69,7 @@ class ArchiveMistakesTest {
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
-                        4,
+                        29,
                         "a restore takes the first catalog, however old",
                         "stores/Catalogs.use",
                         "sort",
@@ -77,7 +77,7 @@ class ArchiveMistakesTest {
                         Feature.RESTORES,
                         Feature.TWO_STORES),
                 leftOut(
-                        5,
+                        7,
                         "verify does not read the catalog",
                         "verify/Verifier.verifyAll",
                         "verifyCatalog",
@@ -127,7 +127,7 @@ class ArchiveMistakesTest {
                         "it is pinned",
                         Feature.WISHES),
                 leftOut(
-                        31,
+                        14,
                         "a file that a rule leaves out gets no mark",
                         "copy/CopyPlanner.markExcluded",
                         "change",

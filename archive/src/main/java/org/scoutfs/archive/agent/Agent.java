@@ -20,6 +20,7 @@ public final class Agent {
     private static final long RETURN_MS = 1000;
     private static final long NO_STORE_MS = 5000;
     private static final long SETTINGS_MS = 2000;
+    private static final long CLOSE_MS = 180_000;
 
     private final AgentStores stores;
     private final AgentOptions options;
@@ -127,13 +128,31 @@ public final class Agent {
             }
             return awaitStores(e);
         }
-        try (set) {
-            End end = session(volume, set);
+        SessionThreads threads = new SessionThreads(host, volume, log, signal);
+        try {
+            End end = session(volume, set, threads);
             if (!options.isService()) {
                 set.requireAll();
             }
             return end;
+        } finally {
+            close(set, threads);
         }
+    }
+
+    /** A thread that was left behind still needs its store to give the lock up. */
+    private void close(StoreSet set, SessionThreads threads) throws InterruptedException {
+        if (!threads.isRenewed() || threads.join(0)) {
+            set.close();
+            return;
+        }
+        host.threads().platform("archive-close", () -> {
+            try (set) {
+                threads.join(CLOSE_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     private StoreSet open(Volume volume) throws FsException, IOException {
@@ -162,8 +181,8 @@ public final class Agent {
         return End.RENEWED;
     }
 
-    private End session(Volume volume, StoreSet set) throws FsException, IOException, InterruptedException {
-        SessionThreads threads = new SessionThreads(host, volume, log, signal);
+    private End session(Volume volume, StoreSet set, SessionThreads threads)
+            throws FsException, IOException, InterruptedException {
         ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding);
         try (AgentSession session = new AgentSession(context, devices, options, threads)) {
             begun = true;

@@ -45,13 +45,16 @@ final class AgentSession implements AutoCloseable {
     private static final long HEALTH_MS = 1000;
 
     private static final long STRANDED_MS = 2000;
-    private static final long END_MS = 10_000;
+    private static final long JOIN_POLL_MS = 250;
 
     /** After a stop: how long the last state may take. systemd waits 90 s. */
     private static final long LAST_STATE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** After a stop: for how long one of several stores may make no progress. */
     private static final long LAST_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The same before the next session. */
+    private static final long RENEWAL_HANG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ArchiveContext context;
     private final Volume volume;
@@ -167,9 +170,10 @@ final class AgentSession implements AutoCloseable {
         if (!threads.isOrderly()) {
             return false;
         }
-        saveLastStates();
-        withEachReport(StoreReport::save);
+        // The next session goes on at once, and programs wait for it.
         if (!threads.isRenewed()) {
+            saveLastStates();
+            withEachReport(StoreReport::save);
             log.info("stopped: " + log.summary());
         }
         return true;
@@ -329,21 +333,22 @@ final class AgentSession implements AutoCloseable {
     /** Another agent may take over at once, but for a store that hangs. */
     @Override
     public void close() {
-        threads.end();
+        threads.close();
         tasks.forEach(StoreTasks::stop);
         recalls.close();
         try {
-            threads.join(END_MS);
+            long hangNanos = threads.isRenewed() ? RENEWAL_HANG_NANOS : LAST_HANG_NANOS;
             long start = clock.nanoTime();
-            StoreSteps.Outcome<StoreTasks> _ = steps.run(
-                    tasks,
-                    StoreTasks::store,
-                    LAST_HANG_NANOS,
-                    () -> clock.nanoTime() - start >= LAST_HANG_NANOS,
-                    store -> {
-                        store.close();
-                        return true;
-                    });
+            BooleanSupplier late = () -> clock.nanoTime() - start >= 2 * LAST_HANG_NANOS;
+            BooleanSupplier hangs = () -> stores.all().size() > 1
+                    && stores.all().stream().anyMatch(store -> stores.stalledNanos(store) >= hangNanos);
+            while (!threads.join(JOIN_POLL_MS) && clock.nanoTime() - start < LAST_HANG_NANOS && !hangs.getAsBoolean()) {
+                // The threads of a store that hangs are left behind.
+            }
+            StoreSteps.Outcome<StoreTasks> _ = steps.run(tasks, StoreTasks::store, hangNanos, late, store -> {
+                store.close();
+                return true;
+            });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (FsException e) {

@@ -25,10 +25,15 @@ public final class AgentStores {
     /** Once a store is open, the agent waits so long for the others. It goes on polling for those that come later. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The same while programs wait for the next session. */
+    private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long MISSING_MS = 10_000;
 
     private final List<String> named;
     private final StoreOpener.Places places;
+
+    private volatile long openNanos = OPEN_NANOS;
 
     /** Whether the options have had their effect on places and on the stores that they do not name. */
     private boolean applied;
@@ -48,7 +53,9 @@ public final class AgentStores {
     StoreSet open(Volume volume, AgentOptions options, Devices.Factory devices, Host host, AgentLog log)
             throws FsException, IOException {
         ArchiveSettings before = ArchiveSettings.read(volume);
-        StoreOpener opener = new StoreOpener(checked(devices), host, OPEN_NANOS).openNamed(named, before);
+        long timeoutNanos = openNanos;
+        openNanos = REOPEN_NANOS;
+        StoreOpener opener = new StoreOpener(checked(devices), host, timeoutNanos).openNamed(named, before);
         for (ArchiveStore store : opener.opened()) {
             Ownership.requireReader(volume, options.path(), store);
         }
@@ -138,6 +145,8 @@ public final class AgentStores {
                     threads.pause(MISSING_MS);
                 } while (!threads.isEnding() && !opens(store, devices));
                 if (!threads.isEnding()) {
+                    // It may be slow, and must not be missed again.
+                    openNanos = 3 * OPEN_NANOS;
                     threads.renew();
                 }
             } catch (InterruptedException e) {

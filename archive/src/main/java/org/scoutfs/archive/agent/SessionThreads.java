@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class SessionThreads {
     private final List<Workers> allWorkers = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
     private volatile boolean renewed;
+    private volatile boolean closed;
     private volatile @Nullable IOException death;
 
     /** What a thread does. */
@@ -57,7 +59,7 @@ public final class SessionThreads {
 
     /** The agent stops or begins another session, the mount is gone, or a thread has died. */
     public boolean isEnding() {
-        return ended || renewed || signal.isStopped();
+        return closed || ended || renewed || signal.isStopped();
     }
 
     /** Whether it ends only because the agent was asked to, or begins another session. */
@@ -75,8 +77,14 @@ public final class SessionThreads {
         return renewed && !ended;
     }
 
-    void end() {
+    private void end() {
         ended = true;
+        signal.wake();
+    }
+
+    /** Ends all tasks. A session that is renewed stays so. */
+    void close() {
+        closed = true;
         signal.wake();
     }
 
@@ -85,6 +93,10 @@ public final class SessionThreads {
         host.threads().platform(name, () -> {
             try {
                 work.run();
+            } catch (RejectedExecutionException e) {
+                if (!isEnding()) {
+                    died(name, e);
+                }
             } catch (Throwable e) {
                 died(name, e);
             } finally {
@@ -180,8 +192,9 @@ public final class SessionThreads {
         signal.wake();
     }
 
-    /** Waits at most so long for all threads to end. */
-    void join(long ms) throws InterruptedException {
+    /** Waits at most so long for all threads to end, and returns whether they have. */
+    boolean join(long ms) throws InterruptedException {
         signal.pause(ms, () -> running.get() == 0);
+        return running.get() == 0;
     }
 }

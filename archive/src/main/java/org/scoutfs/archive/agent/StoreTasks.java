@@ -196,9 +196,14 @@ final class StoreTasks {
         copies.shutdown();
     }
 
-    /** Gives the lock up. It waits for the store. */
+    /** Gives the lock up when no pass runs any more. It waits for the store. */
     void close() {
-        catalog.close();
-        work.close();
+        passing.lock();
+        try {
+            catalog.close();
+            work.close();
+        } finally {
+            passing.unlock();
+        }
     }
 }

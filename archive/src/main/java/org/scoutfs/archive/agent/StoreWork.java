@@ -123,6 +123,7 @@ final class StoreWork implements AutoCloseable {
             giveUpLock();
         }
         if (lock == null) {
+            boolean waited = lockedOut;
             lockedOut = false;
             if (sharers.stream().anyMatch(other -> other.lockedOut || !other.tried && !stores.isDown(other.store))) {
                 return false;
@@ -138,6 +139,10 @@ final class StoreWork implements AutoCloseable {
                 tried = true;
             }
             if (lockedOut) {
+                if (!waited && store.storage().isRemote()) {
+                    log.info("another agent has the lock of " + stores.shown(store.id())
+                            + "; if it has died, this one takes over within a few minutes");
+                }
                 return false;
             }
             log.info("this agent archives and releases"

@@ -5,10 +5,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
@@ -22,6 +25,11 @@ import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 final class Pins {
     private static final String TOTALS = Marks.TOTAL + "pin.";
 
+    /** A mark of the root directory: {@link #putIntoCatalog} is done. */
+    private static final String IN_CATALOG = Marks.PLAIN + "pins_in_catalog";
+
+    private static final int BATCH = 512;
+
     private final Volume volume;
     private final RuleBook book;
     private final AgentLog log;
@@ -30,6 +38,30 @@ final class Pins {
         this.volume = volume;
         this.book = book;
         this.log = log;
+    }
+
+    /**
+     * Changes each pinned file once, so that the next state of the catalog has its pins. Earlier releases have kept
+     * none there.
+     */
+    void putIntoCatalog() throws FsException {
+        VolumeIndexes indexes = book.indexes();
+        List<Marked> batch = indexes.marked(Marked.first(IndexMark.Kind.PIN, 0), BATCH);
+        try (VolumeFile root = batch.isEmpty() ? null : volume.open(Volume.ROOT, Volume.Access.READ)) {
+            if (root == null || root.record(IN_CATALOG) != null) {
+                return;
+            }
+        }
+        for (; !batch.isEmpty(); batch = indexes.marked(batch.getLast().next(), BATCH)) {
+            indexes.change(
+                    batch.stream()
+                            .flatMap(pin -> Stream.of(
+                                    new AttributeChange(pin.ino(), IN_CATALOG, ""),
+                                    AttributeChange.remove(pin.ino(), IN_CATALOG)))
+                            .toList(),
+                    book::failed);
+        }
+        indexes.change(List.of(new AttributeChange(Volume.ROOT, IN_CATALOG, "yes")), VolumeIndexes.Failed.THROW);
     }
 
     List<AttributeChange> changes(FileFacts file, PinLimits limits, long now) throws FsException {

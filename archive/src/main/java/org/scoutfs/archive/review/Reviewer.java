@@ -67,6 +67,7 @@ public final class Reviewer {
         this.markedBy = saved.rules();
         this.currentSeconds = saved.currentSeconds();
         this.savedNanos = clock.nanoTime();
+        pins.putIntoCatalog();
     }
 
     /**

@@ -84,6 +84,9 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             }
             try (ArchiveStore store = Storages.openStore(place, buckets, host)) {
                 requireUsable(stores, store);
+                if (Handover.wasRetiredBy(stores.volume(), store)) {
+                    Handover.toMounted(host, store, stores.volume());
+                }
                 long now = host.clock().wallTime().seconds();
                 stores.change(present -> with(present, store.id(), place, now));
                 log.plain("the volume has the store " + name
@@ -123,6 +126,18 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
+    /** Two stores in one tree would count as two copies, and be lost together. */
+    private static void requireApart(KnownStore other, String place) throws FsException {
+        String one = Storages.withoutOptions(place) + "/";
+        String two = Storages.withoutOptions(other.place()) + "/";
+        if (!one.equals(two) && (one.startsWith(two) || two.startsWith(one))) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "that place and the store " + other.shown() + " lie one within the other",
+                    new Advice("name a place of its own"));
+        }
+    }
+
     /** An empty place of a store in use is mostly the mount point of a file system that is not mounted. */
     private void requireFree(ArchiveSettings settings, long id, String place) throws FsException {
         for (KnownStore other : settings.stores()) {
@@ -132,6 +147,9 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                         "the store " + other.shown() + " should be in that place, and is not",
                         new Advice("mount it; if it is gone, run 'scoutfs archive store lose " + other.name()
                                 + "' first"));
+            }
+            if (other.id() != id && other.state().isUsable()) {
+                requireApart(other, place);
             }
             if (other.id() != id && other.name().equals(name)) {
                 throw new FsException(

@@ -74,7 +74,7 @@ final class StoreListCommand extends ListingCommand {
         }
     }
 
-    /** Adds the files that only lost and omitted stores have. Returns false if the volume has no such stores. */
+    /** Adds the files that only unused stores have. Returns false if the volume has no such stores. */
     static boolean addStranded(Volume volume, ArchiveSettings settings, NamedValues values) throws FsException {
         StrandedFiles found = StrandedFiles.read(volume, settings);
         if (found == null) {

@@ -6,14 +6,13 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.retire.Retirement;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreSet;
-import org.scoutfs.archive.tape.drives.OwnFetcher;
-import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -67,20 +66,23 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
         try (Host host = Host.system();
                 VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
             KnownStore known = stores.find(name);
-            if (known.state() == KnownStore.State.RETIRED) {
-                log.plain(switchOff(known));
-                return 0;
-            }
             // A store that was omitted or lost is opened, too.
             ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
             try (StoreSet opened = stores.open(settings)) {
+                if (known.state() == KnownStore.State.RETIRED) {
+                    // The last run may have ended before this step.
+                    ArchiveStore retired = opened.store(known.id());
+                    if (retired != null) {
+                        Handover.toNoVolume(stores.volume(), retired);
+                    }
+                    log.plain(switchOff(known));
+                    return 0;
+                }
                 ArchiveStore store = require(opened, known);
                 ArchiveStore heir = heir(stores, opened, known);
                 log.plain("copying from " + known.shown() + " to " + opened.shown(heir.id()));
-                Retirement retirement = new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir);
-                Retirement.Result result = TapeStores.is(store)
-                        ? retirement.run(() -> new OwnFetcher(List.of(store), TapeAccess.ofHost(), host, log::problem))
-                        : retirement.run();
+                Retirement.Result result =
+                        new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
                 log.plain(
                         "copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
                                 + "; the past has " + Counted.of(result.states(), "state"));

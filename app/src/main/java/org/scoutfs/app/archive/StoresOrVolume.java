@@ -51,9 +51,13 @@ public final class StoresOrVolume {
         return stores;
     }
 
-    /** Sets the path whose volume counts if the user names nothing. */
+    /** Lets the volume of a path count if the user names nothing, and if there is one. */
     void assumeVolume(String path) {
-        usualVolume = path;
+        try (Volume _ = new MountedVolume(path)) {
+            usualVolume = path;
+        } catch (FsException e) {
+            // The path is on another file system.
+        }
     }
 
     /** Returns {@link ArchiveSettings#NONE} if the named stores say all. */

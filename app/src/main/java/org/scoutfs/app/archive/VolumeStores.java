@@ -23,6 +23,9 @@ final class VolumeStores implements AutoCloseable {
     /** Once a store is open, a command waits so long for the others. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The same for a change, which a store that is late gets from its agent. */
+    private static final long PUBLISH_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private final String path;
     private final Host host;
     private final AgentLog log;
@@ -60,8 +63,12 @@ final class VolumeStores implements AutoCloseable {
 
     /** Opens the usable stores of some settings. Some or all may be missing. */
     StoreSet open(ArchiveSettings settings) throws FsException, IOException {
+        return open(settings, OPEN_NANOS);
+    }
+
+    private StoreSet open(ArchiveSettings settings, long timeoutNanos) throws FsException, IOException {
         StorageOptions options = new S3Options().forMount(ArchiveTarget.mountPoint(path));
-        return new StoreOpener(place -> Storages.openStore(place, options, host), host, OPEN_NANOS)
+        return new StoreOpener(place -> Storages.openStore(place, options, host), host, timeoutNanos)
                 .openKnown(settings)
                 .toSet(settings);
     }
@@ -69,7 +76,7 @@ final class VolumeStores implements AutoCloseable {
     /** Changes the settings in the volume, and then their copies in the stores. */
     ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
         ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
-        try (StoreSet stores = open(changed)) {
+        try (StoreSet stores = open(changed, PUBLISH_NANOS)) {
             stores.publish(volume, changed, log);
         }
         return changed;

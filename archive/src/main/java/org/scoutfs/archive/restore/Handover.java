@@ -7,6 +7,7 @@ import java.util.List;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
@@ -23,6 +24,8 @@ public final class Handover {
 
     /** No volume has this token, so the next agent begins a new history. */
     private static final String TOKEN = "given";
+
+    private static final long NO_VOLUME = 0;
 
     private Handover() {}
 
@@ -69,6 +72,21 @@ public final class Handover {
     public static void toMounted(Host host, ArchiveStore store, Volume volume) throws IOException {
         endHistory(store, new Catalog(store.storage(), host.clock(), host.random()::nextLong));
         store.giveTo(volume.fsid());
+    }
+
+    /**
+     * Takes a retired store from its volume, which can still stage from it. Agents of earlier releases do not know that
+     * it is retired, but they archive only into stores of their volume.
+     */
+    public static void toNoVolume(Volume volume, ArchiveStore store) throws IOException {
+        if (Ownership.isOwner(volume, store)) {
+            store.giveTo(NO_VOLUME);
+        }
+    }
+
+    /** Whether a volume has retired a store, and can have it again. */
+    public static boolean wasRetiredBy(Volume volume, ArchiveStore store) {
+        return store.fsid() == NO_VOLUME && store.isReadBy(volume.fsid());
     }
 
     private static void endHistory(ArchiveStore store, Catalog catalog) throws IOException {

@@ -1,6 +1,5 @@
 package org.scoutfs.archive.retire;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.AgentStatuses;
@@ -28,6 +28,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ShownText;
 
 /** One run of {@code scoutfs archive store retire}. It goes on where an earlier one has ended. One thread. */
 public final class Retirement {
@@ -54,12 +55,6 @@ public final class Retirement {
      */
     public record Result(long copies, long bytes, int states, long failed) {}
 
-    /** Has the media of a store loaded until it is closed, where no agent does that. */
-    @FunctionalInterface
-    public interface Loader {
-        Closeable start() throws IOException;
-    }
-
     /** @param context has both stores open */
     public Retirement(ArchiveContext context, ArchiveStore store, ArchiveStore heir) {
         this.context = context;
@@ -71,17 +66,10 @@ public final class Retirement {
         this.inheritance = new Inheritance(heir, store.id());
     }
 
-    /** As the other, for a store that needs no drives. */
+    /** @throws FsException EBUSY if prune or an agent is in the way */
     public Result run() throws FsException, IOException, InterruptedException {
-        return run(() -> () -> {});
-    }
-
-    /**
-     * @param loader may take the lock of the store, so it starts when the agent has confirmed
-     * @throws FsException EBUSY if prune or an agent is in the way
-     */
-    public Result run(Loader loader) throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
+        requireNoEarlierAgent();
         try (ObjectStorage.Held own = lock(store);
                 ObjectStorage.Held heirs = lock(heir)) {
             change(KnownStore.State.RETIRING);
@@ -94,16 +82,31 @@ public final class Retirement {
             long damagedStates = new Catalog(inheritance.storage(), clock)
                     .verify(problem -> log.problem("a state of " + store.location() + " is damaged: " + problem))
                     .size();
-            try (Closeable _ = loader.start()) {
-                copyContents(earlier, copies);
-            }
+            copyContents(earlier, copies);
             for (Inheritance one : earlier) {
                 states += passOn(one);
             }
             volume.sync();
             Result result = new Result(copies.copied(), copies.bytes(), states, copies.failed() + damagedStates);
-            change(result.failed == 0 ? KnownStore.State.RETIRED : KnownStore.State.RETIRING);
+            if (result.failed == 0) {
+                requireNoEarlierAgent();
+                change(KnownStore.State.RETIRED);
+                Handover.toNoVolume(volume, store);
+            }
             return result;
+        }
+    }
+
+    /** Such an agent knows nothing of the settings, and may get the lock at any time. */
+    private void requireNoEarlierAgent() throws FsException, IOException {
+        for (AgentStatuses.Status status : store.statuses().list()) {
+            if (!status.knows(ArchiveStore.VERSION) && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
+                throw new FsException(
+                        Errno.EBUSY,
+                        "the agent " + status.agent() + " is of an earlier release, and would go on archiving into "
+                                + store.location(),
+                        new Advice("upgrade it; if it has ended, repeat this command in ten minutes"));
+            }
         }
     }
 
@@ -138,20 +141,26 @@ public final class Retirement {
         context.stores().publish(volume, settings, log);
     }
 
-    /** Until then a file may still get its only copy in this store. */
+    /** Until then a file may still get its only copy in this store. Media in drives are read by that agent, too. */
     private void awaitConfirmation() throws FsException, IOException, InterruptedException {
         long start = clock.nanoTime();
+        boolean needsAgent = store.layout().needsDrives();
         while (store.isLocked()
-                && !ArchiveProgress.reportOfArchiver(store, context.nowSeconds())
-                        .containsKey(AgentStatuses.RETIRING)) {
+                ? !ArchiveProgress.reportOfArchiver(store, context.nowSeconds()).containsKey(AgentStatuses.RETIRING)
+                : needsAgent) {
             if (clock.nanoTime() - start >= AGENT_NANOS) {
-                throw new FsException(
-                        Errno.EBUSY,
-                        "an agent still archives into " + store.location(),
-                        new Advice(
-                                "it is of an earlier release, or runs with --once: stop it, and repeat this command"));
+                throw store.isLocked()
+                        ? new FsException(
+                                Errno.EBUSY,
+                                "an agent still archives into " + store.location(),
+                                new Advice("wait until its --once has ended, or stop it, and repeat this command"))
+                        : new FsException(
+                                Errno.ENXIO,
+                                "no agent runs that could read the media of " + store.location(),
+                                new Advice("start it on "
+                                        + ShownText.of(store.layout().hostWithDrives()) + ", and repeat this command"));
             }
-            log.progress("waiting for the agent to stop archiving into " + store.location());
+            log.progress("waiting for the agent of " + store.location());
             clock.sleep(POLL_NANOS);
         }
     }

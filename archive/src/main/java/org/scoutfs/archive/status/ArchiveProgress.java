@@ -199,6 +199,11 @@ public record ArchiveProgress(
         return found;
     }
 
+    /** Whether the agent with this status may still run. */
+    public static boolean mayRun(Map<String, String> reported, long nowSeconds) {
+        return !"true".equals(reported.get("once")) && nowSeconds - seconds(reported) < FRESH_SECONDS;
+    }
+
     /** When an agent has told of itself; -1 if it does not say. */
     public static long seconds(Map<String, String> reported) {
         return number(reported, "time");

@@ -2,7 +2,6 @@ package org.scoutfs.archive.status;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,8 +17,8 @@ import org.scoutfs.format.Marks;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * The result of a search for the released files whose contents are only in stores that are lost or left out. It is a
- * mark of the root directory, so that the next agent goes on with it.
+ * The result of a search for the released files whose contents are only in stores that the volume no longer uses. It is
+ * a mark of the root directory, so that the next agent goes on with it.
  *
  * @param stores a word for the ids of these stores
  * @param next where the search goes on; null if it is complete
@@ -34,12 +33,16 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
 
     /** Returns null if the volume has no such stores. A search that has not begun is at its start. */
     public static @Nullable StrandedFiles read(Volume volume, ArchiveSettings settings) throws FsException {
-        Set<Long> ids = settings.ids(state -> state == KnownStore.State.LOST || state == KnownStore.State.OMITTED);
-        if (ids.isEmpty()) {
+        List<KnownStore> unused = settings.stores().stream()
+                .filter(store -> !store.state().isUsable())
+                .toList();
+        if (unused.isEmpty()) {
             return null;
         }
         // A store may come back, get more files, and be left out again.
-        String stores = Long.toHexString(ids.stream().reduce(0L, (a, b) -> a ^ b)) + "." + settings.changedSeconds();
+        String stores = Long.toHexString(unused.stream()
+                .mapToLong(store -> store.id() + store.sinceSeconds())
+                .reduce(0, (a, b) -> a ^ b));
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             Matcher words = TEXT.matcher(Objects.requireNonNullElse(root.record(NAME), ""));
             if (!words.matches() || !words.group(1).equals(stores)) {

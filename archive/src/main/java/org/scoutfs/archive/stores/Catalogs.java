@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +48,13 @@ public final class Catalogs {
     private @Nullable Damage leastDamaged;
 
     private boolean requiresNewest;
+
+    /** Those of the reasons that are no failure if an inherited catalog has the state. */
+    private final Set<String> tooYoung = new HashSet<>();
+
     private int places;
 
-    private record Named(String store, Catalog catalog) {}
+    private record Named(String store, Catalog catalog, boolean inherited) {}
 
     private record Candidate(Named named, CatalogState state) {}
 
@@ -81,19 +86,20 @@ public final class Catalogs {
 
     /** Adds the catalogs in the place of a store, which needs neither its mark nor its contents. */
     public void add(ObjectStorage store) {
-        addOne(store);
+        addOne(store, false);
         try {
-            Inheritance.folders(store).forEach(this::addOne);
+            Inheritance.folders(store).forEach(folder -> addOne(folder, true));
         } catch (IOException e) {
             failed(store.location(), e);
         }
     }
 
-    private void addOne(ObjectStorage storage) {
+    private void addOne(ObjectStorage storage, boolean inherited) {
         places++;
         catalogs.add(new Named(
                 Storages.withoutOptions(storage.location()),
-                new Catalog(storage, host.clock(), host.random()::nextLong)));
+                new Catalog(storage, host.clock(), host.random()::nextLong),
+                inherited));
     }
 
     /** Notes a place that cannot be opened. */
@@ -169,6 +175,9 @@ public final class Catalogs {
     }
 
     private void reportUse(Candidate used, List<Candidate> others) {
+        if (used.named.inherited) {
+            reasons.removeAll(tooYoung);
+        }
         if (places > 1 || !reasons.isEmpty()) {
             reasons.forEach(remarks);
             remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
@@ -198,7 +207,9 @@ public final class Catalogs {
             }
             CatalogState state = at == null ? all.getLast() : named.catalog.at(at);
             if (state == null) {
-                reasons.add("the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME)));
+                String why = "the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME));
+                reasons.add(why);
+                tooYoung.add(why);
                 return List.of();
             }
             return at == null

@@ -24,11 +24,13 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.Catalogs;
@@ -123,6 +125,9 @@ class RetirementTest {
                 f.add(step[1]);
                 assertThat(retire(step[0], step[1]).failed()).isZero();
                 assertThat(state(step[0])).isEqualTo(KnownStore.State.RETIRED);
+                assertThat(Ownership.isOwner(v.volume, f.store(step[0])))
+                        .as("an earlier agent would archive into it")
+                        .isFalse();
                 f.switchOff(step[0]);
                 f.awaitState(step[1]);
                 prune(step[1], 86_400);
@@ -177,6 +182,21 @@ class RetirementTest {
             f.start();
             v.read(sound);
             v.read(damaged);
+        });
+    }
+
+    @Test
+    void anAgentOfAnEarlierReleaseStopsItBeforeAnythingChanges() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.store(A)
+                    .statuses()
+                    .save("earlier", "time " + v.now() + "\narchives false\n" + AgentStatuses.KNOWS + " 4\n");
+
+            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("earlier release");
+            assertThat(state(A)).isEqualTo(KnownStore.State.ACTIVE);
+            v.pause(600);
+            assertThat(retire(A, B).failed()).isZero();
         });
     }
 

@@ -8,6 +8,7 @@ import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +95,49 @@ class StoreLifeTest {
             f.awaitState(B);
             f.hanging.clear();
             v.awaitCopies(later, A, B);
+        });
+    }
+
+    @Test
+    void aChangeOfTheSettingsDoesNotWaitForAStoreThatHangs() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            long file = v.create("/f", 100);
+            v.awaitCopies(file, A, B);
+            f.release(file);
+            f.hanging.add(A);
+
+            f.change(settings -> settings.with(Setting.KEEP_PAST, 5L));
+            v.await("the change", () -> v.lines.toString().contains("settings of the volume have changed"));
+
+            long start = v.now();
+            v.read(file);
+            assertThat(v.now() - start).as("%s", v.lines).isLessThanOrEqualTo(7);
+            long later = v.create("/later", 100);
+            v.awaitCopies(later, B);
+            f.hanging.clear();
+            v.awaitCopies(later, A, B);
+            assertThat(v.lines.toString()).doesNotContain("has died");
+        });
+    }
+
+    @Test
+    void pinsOfAnEarlierReleaseAreChangedOnceSoThatTheCatalogGetsThem() throws Exception {
+        f.run(() -> {
+            long file = v.create("/f", 0);
+            v.mark(file, IndexMark.Kind.PIN, v.now() + 86_400, 0);
+            v.indexes().refresh();
+            List<Long> seqs = new ArrayList<>(List.of(v.volume.changeSeq(file)));
+
+            for (int i = 0; i < 2; i++) {
+                Reviewer _ = new Reviewer(
+                        v.volume, RuleBook.of(v.volume, v.log), f.context().stores(), v.log);
+                v.indexes().refresh();
+                seqs.add(v.volume.changeSeq(file));
+            }
+
+            assertThat(seqs.get(1)).isGreaterThan(seqs.get(0)).isEqualTo(seqs.get(2));
         });
     }
 

@@ -1,6 +1,5 @@
 package org.scoutfs.archive.tape.drives;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,7 +11,7 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /** Serves a command's own orders for tape, for those stores whose drives are here and that have no agent. */
-public final class OwnFetcher implements Closeable {
+public final class OwnFetcher implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Libraries libraries;

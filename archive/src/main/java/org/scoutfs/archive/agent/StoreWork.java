@@ -141,7 +141,7 @@ final class StoreWork implements AutoCloseable {
             if (lockedOut) {
                 if (!waited && store.storage().isRemote()) {
                     log.info("another agent has the lock of " + stores.shown(store.id())
-                            + "; if it has died, this one takes over within a few minutes");
+                            + "; if that one is gone, this one takes over within a few minutes");
                 }
                 return false;
             }

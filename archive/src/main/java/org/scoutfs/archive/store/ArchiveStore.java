@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -56,6 +59,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final AgentStatuses statuses;
     private final DamageNotes damage;
     private final Reserve reserve;
+    private final Lock markLock = new ReentrantLock();
     private volatile StoreMark mark;
 
     /** Opens the place that a mark names for the contents. */
@@ -362,30 +366,34 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /** From here on agents that do not know that version refuse the store, instead of taking objects for damaged. */
-    public synchronized void raiseVersion(int version) throws IOException {
+    public void raiseVersion(int version) throws IOException {
         assert version < StoreMark.PACKED == mark.version() < StoreMark.PACKED : "version " + version + " of " + mark;
         if (mark.version() < version) {
-            StoreMark now = StoreMark.read(storage);
             // Another process may have raised it further.
-            change(now.withVersion(Math.max(version, now.version())));
+            change(now -> now.withVersion(Math.max(version, now.version())));
         }
     }
 
-    private void change(StoreMark next) throws IOException {
-        next.write(storage);
-        mark = next;
+    private void change(UnaryOperator<StoreMark> change) throws IOException {
+        markLock.lock();
+        try {
+            StoreMark next = change.apply(StoreMark.read(storage));
+            next.write(storage);
+            mark = next;
+        } finally {
+            markLock.unlock();
+        }
     }
 
     /** Makes it the store of another volume, whose changes count from 0. The former one may still stage from it. */
-    public synchronized void giveTo(long fsid) throws IOException {
+    public void giveTo(long fsid) throws IOException {
         storage.delete(List.of(POSITION));
-        StoreMark now = StoreMark.read(storage);
-        change(now.withReader(now.fsid()).withOwner(fsid));
+        change(now -> now.withReader(now.fsid()).withOwner(fsid));
     }
 
     /** Lets another volume stage files from it. */
-    public synchronized void lendTo(long fsid) throws IOException {
-        change(StoreMark.read(storage).withReader(fsid));
+    public void lendTo(long fsid) throws IOException {
+        change(now -> now.withReader(fsid));
     }
 
     /** Whether a volume may stage files from it, though it belongs to another one. */

@@ -344,6 +344,7 @@ final class Calm {
             return;
         }
         ReleasePolicy policy = new ReleasePolicy(100 * Agents.MONTH_SECONDS, 90, 80, 600);
+        world.clockRate = rate;
         agents.start(
                 new ProcessLife(world, first, ProcessLife.Role.AGENT, clock),
                 new AgentOptions("/volume", policy, false, false, false, 1, 1, 5000, 10_000, 60_000, 10));
@@ -363,6 +364,7 @@ final class Calm {
         }
         world.count(Event.IDLE_HOURS);
         stopAgents();
+        world.clockRate = 1;
     }
 
     private void requirePrivate(SimulatedStore store) throws IOException {

@@ -63,7 +63,7 @@ final class StoreClient implements ObjectStorage {
         }
         process.beforeCall();
         if (world().oneIn(4)) {
-            process.sleep(world().random.nextLong(MAX_REQUEST_NANOS));
+            process.sleep(world().random.nextLong(MAX_REQUEST_NANOS) / world().clockRate);
         }
         world().note(store + " " + verb + " " + name);
         world().require(name.isEmpty() || isHere(name), "%s of %s in the wrong place, %s", verb, name, location());

@@ -49,6 +49,9 @@ final class World {
     /** Seconds by the clocks of agents, commands and drives in a second of the cluster. */
     final int pace;
 
+    /** The speed of an idle agent's clock. By that clock, requests take as long as ever. */
+    int clockRate = 1;
+
     private final Set<Feature> features;
     private final Consumer<String> log;
     private long trace;

@@ -76,11 +76,11 @@ public final class AgentFixture {
         return open;
     }
 
-    public Staging staging() throws IOException {
+    public Staging staging() throws FsException, IOException {
         return staging(List.of(agentsStore()), false);
     }
 
-    public Staging staging(List<ArchiveStore> stores, boolean acceptsOlder) {
+    public Staging staging(List<ArchiveStore> stores, boolean acceptsOlder) throws FsException {
         return new Staging(context(stores), acceptsOlder);
     }
 
@@ -88,7 +88,7 @@ public final class AgentFixture {
         return TestContexts.of(volume, stores, host, log).until(() -> stop);
     }
 
-    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair) throws IOException {
+    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair) throws FsException, IOException {
         return new Verifier(context(all), store, repair);
     }
 
@@ -125,11 +125,11 @@ public final class AgentFixture {
         archiver().pass(false);
     }
 
-    public Releaser releaser() throws IOException {
+    public Releaser releaser() throws FsException, IOException {
         return new Releaser(context(List.of(agentsStore())), _ -> false, false);
     }
 
-    public ProgramRecalls stager() throws IOException {
+    public ProgramRecalls stager() throws FsException, IOException {
         return new ProgramRecalls(TestContexts.queue(staging()), true);
     }
 

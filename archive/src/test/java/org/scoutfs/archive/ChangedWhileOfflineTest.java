@@ -448,11 +448,11 @@ class ChangedWhileOfflineTest {
         }
     }
 
-    private Staging staging(Volume on, boolean acceptOlder) {
+    private Staging staging(Volume on, boolean acceptOlder) throws FsException {
         return new Staging(TestContexts.of(on, stores, node.host, log), acceptOlder);
     }
 
-    private Releaser releaser() {
+    private Releaser releaser() throws FsException {
         return new Releaser(TestContexts.of(volume, stores, node.host, log), ino -> false, false);
     }
 

@@ -59,6 +59,11 @@ final class NewStoreOptions {
     @Mixin
     private BatchOptions batches = new BatchOptions();
 
+    @Nullable
+    String contents() {
+        return contents;
+    }
+
     boolean isEmpty() {
         return !packed && contents == null && tape == null;
     }

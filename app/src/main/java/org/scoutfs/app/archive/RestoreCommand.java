@@ -16,6 +16,7 @@ import org.scoutfs.app.offline.SuperBlockCommands;
 import org.scoutfs.app.offline.UnfinishedDataDevice;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
@@ -371,7 +372,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                                     : "%,d of %,d inodes restored".formatted(done, all)),
                     file -> log.plain(line(file)));
             if (!drill) {
-                Handover.markSuccessor(volume, lostFsid);
+                Ownership.markSuccessor(volume, lostFsid);
             }
             ArchiveSettings settings = plan.stores().settings();
             ArchiveSettings.change(

@@ -20,6 +20,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,6 +79,11 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             boolean exists = hasStore(place, host);
             if (!exists) {
                 requireFree(stores.settings(), 0, place);
+                requireApart(stores.settings(), place, host);
+                String contents = layout.contents();
+                if (contents != null) {
+                    requireApart(stores.settings(), contents, host);
+                }
                 layout.make(place, buckets, stores.volume(), host, log);
             } else if (!layout.isEmpty()) {
                 log.problem(Storages.withoutOptions(place) + " is a store already, and keeps its layout");
@@ -127,15 +133,36 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
     }
 
     /** Two stores in one tree would count as two copies, and be lost together. */
-    private static void requireApart(KnownStore other, String place) throws FsException {
-        String one = Storages.withoutOptions(place) + "/";
-        String two = Storages.withoutOptions(other.place()) + "/";
-        if (!one.equals(two) && (one.startsWith(two) || two.startsWith(one))) {
-            throw new FsException(
-                    Errno.EINVAL,
-                    "that place and the store " + other.shown() + " lie one within the other",
-                    new Advice("name a place of its own"));
+    private void requireApart(ArchiveSettings settings, String place, Host host) throws FsException, IOException {
+        for (KnownStore other : settings.stores()) {
+            String known = Storages.withoutOptions(other.place());
+            if ((areNested(known, Storages.withoutOptions(place)) || areNested(known, withoutLinks(place)))
+                    && (other.state().isUsable() || hasStore(other.place(), host))) {
+                throw new FsException(
+                        Errno.EINVAL,
+                        "that place and the store " + other.shown() + " lie one within the other",
+                        new Advice("name a place of its own"));
+            }
         }
+    }
+
+    private static boolean areNested(String one, String other) {
+        return one.startsWith(other + "/") || other.startsWith(one + "/");
+    }
+
+    /** Resolves the symbolic links in the part of a directory's path that exists. */
+    private static String withoutLinks(String place) {
+        if (!Storages.isRemote(place)) {
+            Path whole = NameText.path(place).toAbsolutePath().normalize();
+            for (Path part = whole; part != null; part = part.getParent()) {
+                try {
+                    return NameText.of(part.toRealPath().resolve(part.relativize(whole)));
+                } catch (IOException e) {
+                    // That part does not exist yet.
+                }
+            }
+        }
+        return Storages.withoutOptions(place);
     }
 
     /** An empty place of a store in use is mostly the mount point of a file system that is not mounted. */
@@ -147,9 +174,6 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                         "the store " + other.shown() + " should be in that place, and is not",
                         new Advice("mount it; if it is gone, run 'scoutfs archive store lose " + other.name()
                                 + "' first"));
-            }
-            if (other.id() != id && other.state().isUsable()) {
-                requireApart(other, place);
             }
             if (other.id() != id && other.name().equals(name)) {
                 throw new FsException(

@@ -80,7 +80,6 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                 }
                 ArchiveStore store = require(opened, known);
                 ArchiveStore heir = heir(stores, opened, known);
-                log.plain("copying from " + known.shown() + " to " + opened.shown(heir.id()));
                 Retirement.Result result =
                         new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
                 log.plain(

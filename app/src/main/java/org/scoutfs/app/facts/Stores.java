@@ -19,6 +19,7 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.status.FormerOwners.Finding;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
@@ -55,7 +56,7 @@ public final class Stores {
     private final TimedCalls<Optional<ArchiveProgress>> questions = new TimedCalls<>();
     private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
     private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
-    private final Map<String, Answer<Map<Long, String>>> formerOwners = new ConcurrentHashMap<>();
+    private final Map<String, Answer<Map<Long, Finding>>> formerOwners = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
 
     /** The stores that the volumes have named last, by fsid. */
@@ -97,7 +98,7 @@ public final class Stores {
             return ArchiveBacklog.of(store.place, store.options(), mountPoints);
         }
 
-        Map<Long, String> formerOwners(Target store, Map<Long, String> mountPoints) throws FsException, IOException {
+        Map<Long, Finding> formerOwners(Target store, Map<Long, String> mountPoints) throws FsException, IOException {
             return FormerOwners.of(store.place, store.options(), mountPoints);
         }
 
@@ -216,14 +217,18 @@ public final class Stores {
     /** A volume that has lost a store is archived no more, unless another one of the stores is its own. */
     private StoreFacts withFormerOwners(StoreFacts store, List<StoreFacts> all) {
         ArchiveProgress progress = store.progress();
-        Map<Long, String> former =
+        Map<Long, Finding> former =
                 new TreeMap<>(Objects.requireNonNullElse(recent(formerOwners, store.path()), Map.of()));
-        all.stream().map(StoreFacts::progress).filter(Objects::nonNull).forEach(other -> former.remove(other.fsid()));
+        all.stream()
+                .map(StoreFacts::progress)
+                .filter(Objects::nonNull)
+                .forEach(other -> former.computeIfPresent(other.fsid(), (_, found) -> found.needed() ? found : null));
+        List<String> texts = former.values().stream().map(Finding::text).toList();
         return progress == null || former.isEmpty()
                 ? store
                 : new StoreFacts(
                         store.path(),
-                        progress.with(ArchiveTrouble.STORE, String.join("; ", former.values())),
+                        progress.with(ArchiveTrouble.STORE, String.join("; ", texts)),
                         store.backlog(),
                         store.forbidden());
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountFiles;
 import org.scoutfs.cli.mounts.Stall;
@@ -53,7 +54,7 @@ class StoresTest {
         }
 
         @Override
-        Map<Long, String> formerOwners(Stores.Target target, Map<Long, String> mountPoints) {
+        Map<Long, FormerOwners.Finding> formerOwners(Stores.Target target, Map<Long, String> mountPoints) {
             return Map.of();
         }
 

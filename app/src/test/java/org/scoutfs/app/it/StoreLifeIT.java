@@ -94,6 +94,11 @@ class StoreLifeIT {
         succeed("settings", "--unset", "release-after");
         assertThat(root.resolve("present")).hasContent("present");
         assertThat(run("store add", "old", place("other")).err()).contains("choose another name");
+        Files.createSymbolicLink(dir.resolve("link"), dir.resolve("old"));
+        assertThat(run("store add", "inner", place("link/inner")).err()).contains("one within the other");
+        assertThat(run("store add", "inner", place("other"), "--contents", place("old/inner"))
+                        .err())
+                .contains("one within the other");
         assertThat(dir.resolve("other")).doesNotExist();
         agent.stop();
     }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.scoutfs.archive.ask.AnswerService;
 import org.scoutfs.archive.ask.Answerer;
 import org.scoutfs.archive.history.HistoryAnswers;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
@@ -179,11 +180,11 @@ final class AgentSession implements AutoCloseable {
         return true;
     }
 
-    /** Returns whether this agent was to archive, and its volume has no store any more. */
+    /** Returns whether this agent was to archive, and its volume has no store any more, or has yet to adopt one. */
     private boolean reportLostStores() throws FsException {
         boolean lost = false;
-        for (ArchiveStore store : tasks.isEmpty() && !stageOnly ? stores.all() : List.<ArchiveStore>of()) {
-            if (FormerOwners.is(volume, store)) {
+        for (ArchiveStore store : stageOnly ? List.<ArchiveStore>of() : stores.all()) {
+            if (tasks.isEmpty() ? FormerOwners.is(volume, store) : Ownership.awaitsAdoption(volume, store)) {
                 log.problem(FormerOwners.text(options.path(), store));
                 lost = true;
             }
@@ -192,7 +193,8 @@ final class AgentSession implements AutoCloseable {
     }
 
     private void start() {
-        String locations = stores.all().stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
+        String locations = (tasks.isEmpty() ? stores.all() : stores.targets(volume))
+                .stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));
         recalls.start();

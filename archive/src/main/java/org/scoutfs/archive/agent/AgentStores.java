@@ -25,6 +25,9 @@ public final class AgentStores {
     /** Once a store is open, the agent waits so long for the others. It goes on polling for those that come later. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The same for a service, whose readers may be waiting. */
+    private static final long SERVICE_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** The same while programs wait for the next session. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -33,7 +36,7 @@ public final class AgentStores {
     private final List<String> named;
     private final StoreOpener.Places places;
 
-    private volatile long openNanos = OPEN_NANOS;
+    private volatile long openNanos = SERVICE_OPEN_NANOS;
 
     /** Whether the options have had their effect on places and on the stores that they do not name. */
     private boolean applied;
@@ -53,7 +56,7 @@ public final class AgentStores {
     StoreSet open(Volume volume, AgentOptions options, Devices.Factory devices, Host host, AgentLog log)
             throws FsException, IOException {
         ArchiveSettings before = ArchiveSettings.read(volume);
-        long timeoutNanos = openNanos;
+        long timeoutNanos = options.isService() ? openNanos : OPEN_NANOS;
         openNanos = REOPEN_NANOS;
         StoreOpener opener = new StoreOpener(checked(devices), host, timeoutNanos).openNamed(named, before);
         for (ArchiveStore store : opener.opened()) {

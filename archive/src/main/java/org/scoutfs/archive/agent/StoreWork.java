@@ -230,7 +230,7 @@ final class StoreWork implements AutoCloseable {
     private void clean() throws IOException {
         long freed = store.storage().removeLeftovers();
         if (freed > 0) {
-            log.info("removed " + ByteSizes.humanSpaced(freed) + " that an agent that was killed had begun to write");
+            log.info("removed " + ByteSizes.humanSpaced(freed) + " that a killed agent or command had begun to write");
         }
         store.statuses().removeFormer(volume.ident());
     }

@@ -37,7 +37,7 @@ public final class FileStatuses {
     private volatile @Nullable RuleBook book;
     private volatile boolean bookKnown;
 
-    public FileStatuses(ArchiveContext context) {
+    public FileStatuses(ArchiveContext context) throws FsException {
         this.volume = context.volume();
         this.stores = context.stores();
         this.log = context.log();

@@ -16,7 +16,34 @@ public final class Ownership {
      */
     private static final String READER = CatalogKeeper.ROOT_MARKS + "reader.";
 
+    /** An attribute of the root directory: the fsid of the volume in whose place this one was restored. */
+    private static final String REPLACES = CatalogKeeper.ROOT_MARKS + "replaces";
+
     private Ownership() {}
+
+    /** Lets a restored volume adopt the stores that cannot be given to it now. */
+    public static void markSuccessor(Volume volume, long formerFsid) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            root.setRecord(REPLACES, HexFormat.of().toHexDigits(formerFsid));
+        }
+        volume.sync();
+    }
+
+    /** Whether a store still belongs to the volume in whose place this one was restored. */
+    public static boolean awaitsAdoption(Volume volume, ArchiveStore store) throws FsException {
+        if (isOwner(volume, store)) {
+            return false;
+        }
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
+        }
+    }
+
+    /** Says what to do about a store that {@link #awaitsAdoption}. */
+    public static String adoptionText(ArchiveStore store) {
+        return "the store " + store.location() + " still belongs to the volume that this one has replaced, and gets"
+                + " no copies: run 'scoutfs archive adopt'";
+    }
 
     private static String attribute(ArchiveStore store) {
         return READER + HexFormat.of().toHexDigits(store.id());
@@ -52,7 +79,9 @@ public final class Ownership {
     /** For what changes stores. */
     public static void requireOwner(Volume volume, List<ArchiveStore> stores) throws FsException {
         for (ArchiveStore store : stores) {
-            if (!isOwner(volume, store)) {
+            if (awaitsAdoption(volume, store)) {
+                throw new FsException(Errno.EPERM, adoptionText(store));
+            } else if (!isOwner(volume, store)) {
                 throw new FsException(
                         Errno.EPERM,
                         "the store %s is only lent to this volume, for a drill; it belongs to that with fsid %016x"

@@ -108,7 +108,7 @@ public final class Releaser {
     }
 
     /** @param isStaging whether a file, by inode number, is being staged just now */
-    public Releaser(ArchiveContext context, LongPredicate isStaging, boolean dryRun) {
+    public Releaser(ArchiveContext context, LongPredicate isStaging, boolean dryRun) throws FsException {
         this.context = context;
         this.volume = context.volume();
         this.stores = context.stores();

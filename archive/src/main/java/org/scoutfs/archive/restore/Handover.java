@@ -2,10 +2,8 @@ package org.scoutfs.archive.restore;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.storage.ObjectException;
@@ -13,15 +11,11 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
 /** Gives a store to another volume. The former owner can still stage from it. */
 public final class Handover {
-    /** An attribute of the root directory: the fsid of the volume in whose place this one was restored. */
-    private static final String REPLACES = CatalogKeeper.ROOT_MARKS + "replaces";
-
     /** No volume has this token, so the next agent begins a new history. */
     private static final String TOKEN = "given";
 
@@ -29,20 +23,9 @@ public final class Handover {
 
     private Handover() {}
 
-    /** Lets a restored volume {@linkplain #mayAdopt adopt} the stores that cannot be given to it now. */
-    public static void markSuccessor(Volume volume, long formerFsid) throws FsException {
-        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            root.setRecord(REPLACES, HexFormat.of().toHexDigits(formerFsid));
-        }
-        volume.sync();
-    }
-
     /** Whether a volume has owned a store, or was restored in the place of its owner. */
     public static boolean mayAdopt(Volume volume, ArchiveStore store) throws FsException {
-        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return store.isReadBy(volume.fsid())
-                    || HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
-        }
+        return store.isReadBy(volume.fsid()) || Ownership.awaitsAdoption(volume, store);
     }
 
     /**

@@ -72,6 +72,8 @@ public final class Retirement {
         requireNoEarlierAgent();
         try (ObjectStorage.Held own = lock(store);
                 ObjectStorage.Held heirs = lock(heir)) {
+            log.plain("copying from " + context.stores().shown(store.id()) + " to "
+                    + context.stores().shown(heir.id()));
             change(KnownStore.State.RETIRING);
             awaitConfirmation();
             awaitHeirsAgent();

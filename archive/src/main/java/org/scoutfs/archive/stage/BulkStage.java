@@ -58,7 +58,7 @@ public final class BulkStage implements AutoCloseable {
     private record Named(long ino, @Nullable String path) {}
 
     /** @param acceptsOlder as for {@link Sources} */
-    public BulkStage(ArchiveContext context, boolean acceptsOlder) {
+    public BulkStage(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.volume = context.volume();
         this.log = context.log();
         this.staging = new Staging(context, acceptsOlder);

@@ -37,12 +37,12 @@ public final class Staging {
     private final Sources sources;
     private final OnlineReads onlineReads;
 
-    public Staging(ArchiveContext context) {
+    public Staging(ArchiveContext context) throws FsException {
         this(context, false);
     }
 
     /** @param acceptsOlder as for {@link Sources} */
-    public Staging(ArchiveContext context, boolean acceptsOlder) {
+    public Staging(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.context = context;
         this.volume = context.volume();
         this.clock = context.clock();

@@ -18,6 +18,9 @@ import org.scoutfs.host.Host;
 public final class FormerOwners {
     private static final System.Logger LOG = System.getLogger(FormerOwners.class.getName());
 
+    /** @param needed whether files wait for that store, even if the volume has another one */
+    public record Finding(String text, boolean needed) {}
+
     private FormerOwners() {}
 
     /**
@@ -27,9 +30,9 @@ public final class FormerOwners {
      * @param mountPoints by fsid
      * @return by fsid, what to report
      */
-    public static Map<Long, String> of(String name, StorageOptions options, Map<Long, String> mountPoints)
+    public static Map<Long, Finding> of(String name, StorageOptions options, Map<Long, String> mountPoints)
             throws FsException, IOException {
-        Map<Long, String> found = new TreeMap<>();
+        Map<Long, Finding> found = new TreeMap<>();
         if (mountPoints.isEmpty()) {
             return found;
         }
@@ -39,7 +42,10 @@ public final class FormerOwners {
                 if (mount.getKey() != store.fsid()) {
                     try (Volume volume = new MountedVolume(mount.getValue())) {
                         if (is(volume, store)) {
-                            found.put(mount.getKey(), text(mount.getValue(), store));
+                            found.put(
+                                    mount.getKey(),
+                                    new Finding(
+                                            text(mount.getValue(), store), Ownership.awaitsAdoption(volume, store)));
                         }
                     } catch (FsException e) {
                         // A mount that is ending or fails must not hide what is wrong with the other volumes.

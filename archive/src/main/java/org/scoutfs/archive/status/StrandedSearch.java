@@ -28,7 +28,7 @@ public final class StrandedSearch {
     private @Nullable StrandedFiles state;
     private long dueNanos;
 
-    public StrandedSearch(ArchiveContext context) {
+    public StrandedSearch(ArchiveContext context) throws FsException {
         this.context = context;
         this.volume = context.volume();
         this.statuses = new FileStatuses(context);

@@ -205,11 +205,16 @@ public final class StoreSet implements AutoCloseable {
 
     /**
      * Returns the ids of the stores that a file needs a copy in unless its rule names some. A store that is not open
-     * counts too, as 0 if its id is not known. A store that is only lent counts if the volume has no other.
+     * counts too, as 0 if its id is not known, and so does one that the volume has yet to adopt. A store that is only
+     * lent counts if the volume has no other.
      */
-    public Set<Long> wanted(Volume volume) {
+    public Set<Long> wanted(Volume volume) throws FsException {
         Set<Long> wanted = new TreeSet<>();
-        targets(volume).stream().map(ArchiveStore::id).filter(this::isActive).forEach(wanted::add);
+        for (ArchiveStore store : stores) {
+            if (isActive(store.id()) && (Ownership.isOwner(volume, store) || Ownership.awaitsAdoption(volume, store))) {
+                wanted.add(store.id());
+            }
+        }
         missing.stream().map(Missing::id).filter(this::isActive).forEach(wanted::add);
         if (wanted.isEmpty()) {
             stores.stream().map(ArchiveStore::id).filter(this::isActive).forEach(wanted::add);

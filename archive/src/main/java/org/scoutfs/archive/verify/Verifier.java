@@ -112,11 +112,11 @@ public final class Verifier {
     record Options(boolean repair, boolean restoreCold) {}
 
     /** @param repair whether damaged copies are replaced, from any store of the context */
-    public Verifier(ArchiveContext context, ArchiveStore store, boolean repair) throws IOException {
+    public Verifier(ArchiveContext context, ArchiveStore store, boolean repair) throws FsException, IOException {
         this(context, store, new Options(repair, true));
     }
 
-    Verifier(ArchiveContext context, ArchiveStore store, Options options) throws IOException {
+    Verifier(ArchiveContext context, ArchiveStore store, Options options) throws FsException, IOException {
         Staging staging = new Staging(context);
         this.volume = context.volume();
         this.store = store;

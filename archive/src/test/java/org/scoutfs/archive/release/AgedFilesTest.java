@@ -1,5 +1,6 @@
 package org.scoutfs.archive.release;
 
+import org.scoutfs.error.FsException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -40,7 +41,7 @@ class AgedFilesTest {
         f.volume.meanwhile = (call, ino) -> looks++;
     }
 
-    private AgedFiles aged(int room) throws IOException {
+    private AgedFiles aged(int room) throws FsException, IOException {
         return new AgedFiles(f.releaser(), f.clock, AFTER, room);
     }
 

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.release;
 
+import org.scoutfs.error.FsException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -44,7 +45,7 @@ class SafeReleaseTest {
         return ino;
     }
 
-    private Releaser releaser(boolean dryRun) {
+    private Releaser releaser(boolean dryRun) throws FsException {
         return new Releaser(TestContexts.of(f.volume, List.of(store), f.clock, f.log), _ -> false, dryRun);
     }
 

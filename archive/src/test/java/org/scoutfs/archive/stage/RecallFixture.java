@@ -84,7 +84,7 @@ final class RecallFixture {
         this.staging = staging(volume);
     }
 
-    Staging staging(Volume on) {
+    Staging staging(Volume on) throws FsException {
         return new Staging(TestContexts.of(on, List.of(store), node.host, log));
     }
 

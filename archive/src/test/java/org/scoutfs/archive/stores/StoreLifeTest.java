@@ -22,6 +22,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.review.Reviewer;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledVolume;
@@ -69,6 +70,26 @@ class StoreLifeTest {
             v.awaitReleased(file);
             v.read(file);
             assertThat(ArchiveSettings.read(f.store(B))).isEqualTo(ArchiveSettings.read(v.volume));
+        });
+    }
+
+    @Test
+    void aStoreThatARestoredVolumeHasYetToAdoptIsStillNeeded() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            long former = ~v.volume.fsid();
+            f.store(B).giveTo(former);
+            assertThat(f.context().stores().wanted(v.volume))
+                    .as("a store that is only lent")
+                    .containsExactly(A);
+            Ownership.markSuccessor(v.volume, former);
+            f.start();
+
+            long file = v.create("/f", 100);
+            v.awaitCopies(file, A);
+
+            assertThat(f.status(file).wanted()).containsExactlyInAnyOrder(A, B);
+            assertThat(v.lines.toString()).contains("archive adopt");
         });
     }
 

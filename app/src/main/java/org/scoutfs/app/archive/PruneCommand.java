@@ -1,7 +1,6 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -81,17 +80,18 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             PruneOptions options = options(opened.stores().settings());
             List<ArchiveStore> stores = opened.stores().all();
             long problems = opened.stores().missing().size();
-            List<ArchiveStore> prunable = new ArrayList<>();
+            if (opened.stores().targets(opened.volume()).isEmpty()) {
+                Ownership.requireOwner(opened.volume(), stores);
+            }
             for (ArchiveStore store : stores) {
-                if (stores.size() > 1 && Ownership.awaitsAdoption(opened.volume(), store)) {
+                if (Ownership.awaitsAdoption(opened.volume(), store)) {
                     opened.log().problem(Ownership.adoptionText(store));
                     problems++;
-                } else {
-                    prunable.add(store);
+                    continue;
+                } else if (!Ownership.isOwner(opened.volume(), store)) {
+                    opened.log().plain(store.location() + ": not pruned, since it belongs to another volume");
+                    continue;
                 }
-            }
-            Ownership.requireOwner(opened.volume(), prunable);
-            for (ArchiveStore store : prunable) {
                 try {
                     Prune.Result result = new Prune(opened.volume(), store, host, opened.log(), options).run();
                     opened.log().plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));

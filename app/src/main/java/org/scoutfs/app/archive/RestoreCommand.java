@@ -31,6 +31,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.drives.OwnFetcher;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -244,8 +245,10 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 List<String> _ = stores.named().names();
             }
             ArchiveSettings known = stores.settings();
+            StoreOpener named = stores.named().openNamed(host, known);
+            List<Long> fsids = named.opened().stream().map(ArchiveStore::fsid).toList();
             StoreSet opened = RestoreStores.open(
-                            stores.named().openNamed(host, known),
+                            named,
                             known,
                             only,
                             host.clock().wallTime().seconds())
@@ -253,10 +256,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             lostFsid = RebuiltStores.newestFirst(opened.all(), host.clock())
                     .getFirst()
                     .fsid();
-            Catalogs catalogs = Catalogs.of(opened, this::remark);
             if (path == null || into == null) {
-                return restoreVolume(host, opened, catalogs);
+                return restoreVolume(host, opened, Catalogs.of(opened, this::remark));
             }
+            // A store that was not named may belong to another volume, and have the states of that one.
+            Catalogs catalogs =
+                    Catalogs.of(opened, store -> fsids.isEmpty() || fsids.contains(store.fsid()), this::remark);
             try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::is)
                     ? new OwnFetcher(opened.all(), TapeAccess.ofHost(), host, this::remark)
                     : null) {

@@ -30,12 +30,22 @@ public final class Ownership {
     }
 
     /** Whether a store still belongs to the volume in whose place this one was restored. */
+    public static boolean isSuccessor(Volume volume, ArchiveStore store) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
+        }
+    }
+
+    /**
+     * Whether a store was missing when its volume was restored, and has not been adopted since. One that the restore
+     * could read but not write is only lent.
+     */
     public static boolean awaitsAdoption(Volume volume, ArchiveStore store) throws FsException {
-        if (isOwner(volume, store)) {
+        if (isOwner(volume, store) || !isSuccessor(volume, store)) {
             return false;
         }
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
+            return root.record(attribute(store)) == null;
         }
     }
 

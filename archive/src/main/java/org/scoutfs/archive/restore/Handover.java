@@ -25,7 +25,7 @@ public final class Handover {
 
     /** Whether a volume has owned a store, or was restored in the place of its owner. */
     public static boolean mayAdopt(Volume volume, ArchiveStore store) throws FsException {
-        return store.isReadBy(volume.fsid()) || Ownership.awaitsAdoption(volume, store);
+        return store.isReadBy(volume.fsid()) || Ownership.isSuccessor(volume, store);
     }
 
     /**

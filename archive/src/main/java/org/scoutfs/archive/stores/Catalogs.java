@@ -20,6 +20,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;
@@ -78,9 +79,14 @@ public final class Catalogs {
     }
 
     public static Catalogs of(StoreSet stores, Consumer<String> remarks) {
+        return of(stores, _ -> true, remarks);
+    }
+
+    /** As the other, for some of the stores. */
+    public static Catalogs of(StoreSet stores, Predicate<ArchiveStore> chosen, Consumer<String> remarks) {
         Catalogs all = new Catalogs(stores.host(), remarks);
         all.places = stores.missing().size();
-        stores.all().forEach(store -> all.add(store.storage()));
+        stores.all().stream().filter(chosen).forEach(store -> all.add(store.storage()));
         return all;
     }
 

@@ -88,7 +88,8 @@ public final class AgentFixture {
         return TestContexts.of(volume, stores, host, log).until(() -> stop);
     }
 
-    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair) throws FsException, IOException {
+    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair)
+            throws FsException, IOException {
         return new Verifier(context(all), store, repair);
     }
 

@@ -249,8 +249,8 @@ class ChangedWhileOfflineTest {
 
     /** Runs a step just before every other call that stages. */
     private <T> T beforeStaging(Class<T> type, Object target, Step step) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     if (method.getName().equals("stage") && stageCalls++ % 2 == 0) {
                         step.on(this);
                     }

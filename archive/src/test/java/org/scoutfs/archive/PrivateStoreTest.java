@@ -56,9 +56,10 @@ class PrivateStoreTest {
 
         try (ObjectStorage.Upload _ = agent.store().storage().create("catalog/unfinished", 1);
                 Stream<Path> all = Files.walk(agent.root)) {
-            assertThat(all).hasSizeGreaterThan(10).allSatisfy(path -> assertThat(permissions(path) & 077)
-                    .as("%s", path)
-                    .isZero());
+            assertThat(all)
+                    .hasSizeGreaterThan(10)
+                    .allSatisfy(path ->
+                            assertThat(permissions(path) & 077).as("%s", path).isZero());
         }
         assertThat(agent.lines.toString()).doesNotContain("other users");
     }

@@ -59,10 +59,12 @@ public final class TestContexts {
 
     /** Names stores in directories to an agent. They stay usable when it closes them. */
     public static AgentStores named(List<ArchiveStore> stores) {
-        return new AgentStores(stores.stream().map(ArchiveStore::location).toList(), place -> stores.stream()
-                .filter(store -> store.location().equals(place))
-                .findFirst()
-                .orElseThrow(() -> new IOException(place + " is not mounted")));
+        return new AgentStores(
+                stores.stream().map(ArchiveStore::location).toList(),
+                place -> stores.stream()
+                        .filter(store -> store.location().equals(place))
+                        .findFirst()
+                        .orElseThrow(() -> new IOException(place + " is not mounted")));
     }
 
     /** Returns an agent without drives. */

@@ -22,12 +22,11 @@ public record LogRow(Moment moment) implements Row {
 
     @Override
     public String text() {
-        String what =
-                switch (moment.change()) {
-                    case THERE -> (file().attributes() + "  " + file().contents()).stripTrailing();
-                    case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
-                    case REMOVED -> "removed";
-                };
+        String what = switch (moment.change()) {
+            case THERE -> (file().attributes() + "  " + file().contents()).stripTrailing();
+            case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
+            case REMOVED -> "removed";
+        };
         return time(moment.state().unixSeconds()) + "  " + what + "\n";
     }
 

@@ -19,7 +19,6 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.RebuiltStores;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.RestoreStores;
@@ -248,10 +247,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             StoreOpener named = stores.named().openNamed(host, known);
             List<Long> fsids = named.opened().stream().map(ArchiveStore::fsid).toList();
             StoreSet opened = RestoreStores.open(
-                            named,
-                            known,
-                            only,
-                            host.clock().wallTime().seconds())
+                            named, known, only, host.clock().wallTime().seconds())
                     .requireAny(this::remark);
             lostFsid = RebuiltStores.newestFirst(opened.all(), host.clock())
                     .getFirst()
@@ -408,13 +404,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private static String line(RestorePlan.Listed file) {
-        String what =
-                switch (file.outcome()) {
-                    case UNFILLED -> "empty";
-                    case DAMAGED -> "unreadable";
-                    case ABSENT -> "offline";
-                    default -> "restored";
-                };
+        String what = switch (file.outcome()) {
+            case UNFILLED -> "empty";
+            case DAMAGED -> "unreadable";
+            case ABSENT -> "offline";
+            default -> "restored";
+        };
         return what + " '" + file.path() + "': " + file.outcome().text();
     }
 

@@ -68,12 +68,11 @@ final class LockReachWatch {
 
     void check() {
         Reach now = reach.get();
-        String reason =
-                switch (scope) {
-                    case LOCAL -> "";
-                    case CLUSTER -> obstacle(now);
-                    case DEFAULT -> now == Reach.LOCAL || now == Reach.OLD_LEADER ? noticed() : "";
-                };
+        String reason = switch (scope) {
+            case LOCAL -> "";
+            case CLUSTER -> obstacle(now);
+            case DEFAULT -> now == Reach.LOCAL || now == Reach.OLD_LEADER ? noticed() : "";
+        };
         if (reason.isEmpty()) {
             troubles.over(Trouble.FILE_LOCKS);
         } else {

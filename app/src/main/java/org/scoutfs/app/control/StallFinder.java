@@ -141,12 +141,11 @@ record StallFinder(
         WaitCause cause = wait.cause();
         CallingProcess caller = CallingProcess.of(wait.tid());
         Culprit culprit = culprit(wait);
-        String what =
-                switch (cause) {
-                    case null -> "";
-                    case LOCK, DEVICE -> " for " + wait.what();
-                    default -> " for " + cause.text() + (wait.what().isEmpty() ? "" : " (" + wait.what() + ")");
-                };
+        String what = switch (cause) {
+            case null -> "";
+            case LOCK, DEVICE -> " for " + wait.what();
+            default -> " for " + cause.text() + (wait.what().isEmpty() ? "" : " (" + wait.what() + ")");
+        };
         return new Stall(
                 Stall.Kind.OPERATION,
                 wait.causeNanos(),

@@ -232,18 +232,17 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     /** What the agents of a store tell of. */
     private static Problem of(ArchiveTrouble trouble, String where, String reason) {
-        Alert alert =
-                switch (trouble) {
-                    case STORE -> Alert.ARCHIVE_STORE_FAILS;
-                    case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL;
-                    case STAGING -> Alert.STAGING_FAILS;
-                    case TAPE -> Alert.CARTRIDGE_WANTED;
-                    case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED;
-                    case LOST -> Alert.ARCHIVE_LACKS_CONTENTS;
-                    case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
-                    case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
-                    case RELEASING -> Alert.RELEASES_REFUSED;
-                };
+        Alert alert = switch (trouble) {
+            case STORE -> Alert.ARCHIVE_STORE_FAILS;
+            case ARCHIVING -> Alert.ARCHIVE_FILES_FAIL;
+            case STAGING -> Alert.STAGING_FAILS;
+            case TAPE -> Alert.CARTRIDGE_WANTED;
+            case EXPOSED -> Alert.ARCHIVE_STORE_EXPOSED;
+            case LOST -> Alert.ARCHIVE_LACKS_CONTENTS;
+            case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
+            case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
+            case RELEASING -> Alert.RELEASES_REFUSED;
+        };
         // These two are found in the store itself, and are about no file.
         return trouble == ArchiveTrouble.EXPOSED || trouble == ArchiveTrouble.UNVERIFIED
                 ? alert.problem(where, reason)

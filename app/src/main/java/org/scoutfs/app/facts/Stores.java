@@ -189,8 +189,10 @@ public final class Stores {
         if (!names.isEmpty()) {
             return names.stream().map(name -> new Target(name, name, null)).toList();
         }
-        ofVolumes.keySet().removeIf(fsid -> mounts.stream()
-                .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
+        ofVolumes
+                .keySet()
+                .removeIf(fsid -> mounts.stream()
+                        .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
         Map<String, Callable<Optional<ArchiveProgress>>> calls = new LinkedHashMap<>();
         mountPoints.forEach((fsid, mountPoint) -> calls.put("stores of " + fsid, () -> {
             answer(() -> source.places(mountPoint))

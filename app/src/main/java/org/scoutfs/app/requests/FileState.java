@@ -69,13 +69,12 @@ record FileState(String path, FileFacts facts) implements Row {
     @Nullable
     FailureMark failure() {
         FailureMark failure = FailureMark.parse(facts.attribute(FailureMark.NAME));
-        boolean holds =
-                switch (failure) {
-                    case null -> false;
-                    case LOST, TOO_LARGE, STAGE_REFUSED -> hasOfflineBlocks();
-                    case PIN_TOO_LARGE -> true;
-                    default -> hasOnlineBlocks();
-                };
+        boolean holds = switch (failure) {
+            case null -> false;
+            case LOST, TOO_LARGE, STAGE_REFUSED -> hasOfflineBlocks();
+            case PIN_TOO_LARGE -> true;
+            default -> hasOnlineBlocks();
+        };
         return holds ? failure : null;
     }
 

@@ -105,8 +105,11 @@ public class TapeStoreStatusTest {
 
     @Test
     void eachFaultIsAProblemAndSoIsNotKnowing() throws Exception {
-        assertThat(served(TROUBLED, 0, () -> TapeProgress.of(ArchiveProgress.of(place.toString()))
-                        .library()))
+        assertThat(served(
+                        TROUBLED,
+                        0,
+                        () -> TapeProgress.of(ArchiveProgress.of(place.toString()))
+                                .library()))
                 .isEqualTo(TROUBLED);
         assertThat(served(SOUND, 0, this::problems)).isEmpty();
         assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsArchiveStopped");

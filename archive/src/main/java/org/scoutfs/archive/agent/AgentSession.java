@@ -122,8 +122,9 @@ final class AgentSession implements AutoCloseable {
             return;
         }
         StoreTasks own = new StoreTasks(staging, store, devices, options, threads);
-        tasks.stream().filter(other -> devices.areShared(other.store(), store)).forEach(other -> own.work()
-                .sharesDrivesWith(other.work()));
+        tasks.stream()
+                .filter(other -> devices.areShared(other.store(), store))
+                .forEach(other -> own.work().sharesDrivesWith(other.work()));
         tasks.add(own);
         StoreReport.Lines more = () -> own.catalog().status()
                 + devices.status(store)

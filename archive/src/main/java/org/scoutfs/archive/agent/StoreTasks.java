@@ -164,9 +164,11 @@ final class StoreTasks {
         Map<StoreTasks, Long> asked = new HashMap<>();
         all.forEach(tasks -> asked.put(tasks, tasks.flushesAsked.incrementAndGet()));
         threads.wake();
-        threads.pause(FLUSH_MS, () -> asked.entrySet().stream()
-                .allMatch(flush -> flush.getKey().flushesDone >= flush.getValue()
-                        || !flush.getKey().isWorking()));
+        threads.pause(
+                FLUSH_MS,
+                () -> asked.entrySet().stream()
+                        .allMatch(flush -> flush.getKey().flushesDone >= flush.getValue()
+                                || !flush.getKey().isWorking()));
     }
 
     /** The first step of an orderly stop: the packs are completed. */

@@ -67,19 +67,18 @@ public final class NamedReleases {
     }
 
     private void report(String path, long ino, Releaser.Result result) throws FsException {
-        String problem =
-                switch (result.outcome()) {
-                    case RELEASED, NOTHING -> null;
-                    case REFUSED -> ""; // the releaser has said why
-                    case NOT_ARCHIVED -> "its present version is not archived" + whereNot(ino);
-                    case STORE_DOWN -> "one of its stores does not answer";
-                    case KEPT -> "it is being staged";
-                    case EXECUTED -> "it is being executed";
-                    case CHANGED -> "it is being changed";
-                    case NEVER -> "its rule keeps it online: see 'scoutfs archive explain'";
-                    case PINNED -> "it is pinned: see 'scoutfs archive unpin'";
-                    case WRONG_SUM -> "its copy does not have the SHA-256 that was given for it";
-                };
+        String problem = switch (result.outcome()) {
+            case RELEASED, NOTHING -> null;
+            case REFUSED -> ""; // the releaser has said why
+            case NOT_ARCHIVED -> "its present version is not archived" + whereNot(ino);
+            case STORE_DOWN -> "one of its stores does not answer";
+            case KEPT -> "it is being staged";
+            case EXECUTED -> "it is being executed";
+            case CHANGED -> "it is being changed";
+            case NEVER -> "its rule keeps it online: see 'scoutfs archive explain'";
+            case PINNED -> "it is pinned: see 'scoutfs archive unpin'";
+            case WRONG_SUM -> "its copy does not have the SHA-256 that was given for it";
+        };
         complete &= problem == null;
         if (problem != null && !problem.isEmpty()) {
             log.problem(path + ": " + problem);

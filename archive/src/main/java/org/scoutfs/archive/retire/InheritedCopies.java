@@ -93,7 +93,8 @@ final class InheritedCopies {
     }
 
     /** @param locked whether prune is still kept from both stores */
-    InheritedCopies(ArchiveContext context, ArchiveStore store, Inheritance inheritance, BooleanSupplier locked) throws FsException {
+    InheritedCopies(ArchiveContext context, ArchiveStore store, Inheritance inheritance, BooleanSupplier locked)
+            throws FsException {
         this.context = context;
         this.volume = context.volume();
         this.stores = context.stores();

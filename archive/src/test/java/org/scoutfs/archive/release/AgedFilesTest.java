@@ -1,6 +1,5 @@
 package org.scoutfs.archive.release;
 
-import org.scoutfs.error.FsException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.device.Seeds;
+import org.scoutfs.error.FsException;
 
 /** Each file goes when it is due, and few are opened for that. */
 @Tag("slow")

@@ -1,6 +1,5 @@
 package org.scoutfs.archive.release;
 
-import org.scoutfs.error.FsException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -21,6 +20,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 
 /** A file is released only when its copy is durable, sound, and the same as the file. */

@@ -69,7 +69,7 @@ class ArchiveMistakesTest {
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
-                        29,
+                        31,
                         "a restore takes the first catalog, however old",
                         "stores/Catalogs.use",
                         "sort",

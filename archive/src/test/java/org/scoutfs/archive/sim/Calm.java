@@ -119,8 +119,9 @@ final class Calm {
             // one that was stopped may end only now
             agents.startAll(false);
             return life.programs.areOver()
-                    && life.machines.stream().allMatch(machine -> machine.processes.stream()
-                            .allMatch(process -> process.isEnded() || process == agents.on(machine)));
+                    && life.machines.stream()
+                            .allMatch(machine -> machine.processes.stream()
+                                    .allMatch(process -> process.isEnded() || process == agents.on(machine)));
         });
     }
 

@@ -38,7 +38,7 @@ class TapeMistakesTest {
                                 "one",
                                 Edit.LEFT_OUT),
                         "is overwritten",
-                        1),
+                        9),
                 Arguments.of(
                         new Mistake(
                                 "the position is saved past files that wait for tape",
@@ -46,7 +46,7 @@ class TapeMistakesTest {
                                 "hasPassed",
                                 Edit.TRUE),
                         "all files are in|its users ask for|lacks",
-                        1),
+                        2),
                 Arguments.of(
                         new Mistake(
                                 "repack takes needed copies for dead",

@@ -49,8 +49,8 @@ final class WatchedVolume {
 
     private <T> T watch(Class<T> type, T object, long ino) {
         long openedNanos = world.nanos.getAsLong();
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     String name = method.getName();
                     if (name.equals("close") || name.equals("ident") || name.equals("fsid")) {
                         // the kernel closes the files of a dead process, and the others are no system calls

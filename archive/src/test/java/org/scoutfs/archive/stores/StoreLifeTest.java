@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.review.Reviewer;
-import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledVolume;
@@ -297,8 +297,10 @@ class StoreLifeTest {
             f.switchOff(A);
             Files.move(replica, f.path(A));
 
-            v.await("a new copy", () -> ArchiveRecord.copies(v.facts(file)).stream()
-                    .anyMatch(copy -> !copy.place().equals(lost)));
+            v.await(
+                    "a new copy",
+                    () -> ArchiveRecord.copies(v.facts(file)).stream()
+                            .anyMatch(copy -> !copy.place().equals(lost)));
             assertThat(v.lines.toString()).contains("gone back in time");
             assertThat(damaged(A)).isZero();
         });

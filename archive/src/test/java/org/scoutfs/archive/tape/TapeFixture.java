@@ -136,8 +136,10 @@ public final class TapeFixture {
                 test.run();
                 stopAgents();
                 // a command of a drive outlives its process
-                await("the drives end", () -> cluster.simulation.liveThreads().stream()
-                        .noneMatch(thread -> thread.getName().matches("(archive|tape)-.*")));
+                await(
+                        "the drives end",
+                        () -> cluster.simulation.liveThreads().stream()
+                                .noneMatch(thread -> thread.getName().matches("(archive|tape)-.*")));
                 return true;
             });
         }

@@ -81,8 +81,9 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 .metadata(Map.of(DIGEST, digest.hex()));
         more.accept(request);
         PutObjectRequest built = request.build();
-        return requests.send("write " + place(object), () -> client.putObject(built, body(bytes, length))
-                .eTag());
+        return requests.send(
+                "write " + place(object),
+                () -> client.putObject(built, body(bytes, length)).eTag());
     }
 
     /** Does not copy the bytes. */

@@ -195,11 +195,14 @@ public final class S3Storage implements ObjectStorage {
 
     private ListObjectsV2Response page(String prefix, @Nullable String token, @Nullable Integer most)
             throws IOException {
-        return bucket.requests().send("list " + bucket.name().place(), () -> bucket.client()
-                .listObjectsV2(request -> request.bucket(bucket.bucket())
-                        .prefix(bucket.name().prefix() + prefix)
-                        .continuationToken(token)
-                        .maxKeys(most)));
+        return bucket.requests()
+                .send(
+                        "list " + bucket.name().place(),
+                        () -> bucket.client()
+                                .listObjectsV2(request -> request.bucket(bucket.bucket())
+                                        .prefix(bucket.name().prefix() + prefix)
+                                        .continuationToken(token)
+                                        .maxKeys(most)));
     }
 
     @Override
@@ -218,10 +221,12 @@ public final class S3Storage implements ObjectStorage {
     /** The newest is the most likely to be from after versioning was turned on; the lock is among these. */
     private void headNewestAtTop() throws IOException {
         ListObjectsV2Response top = bucket.requests()
-                .send("list " + bucket.name().place(), () -> bucket.client()
-                        .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                .prefix(bucket.name().prefix())
-                                .delimiter("/")));
+                .send(
+                        "list " + bucket.name().place(),
+                        () -> bucket.client()
+                                .listObjectsV2(request -> request.bucket(bucket.bucket())
+                                        .prefix(bucket.name().prefix())
+                                        .delimiter("/")));
         Optional<String> newest = top.contents().stream()
                 .max(Comparator.comparing(S3Object::lastModified))
                 .map(object -> bucket.object(object.key()));

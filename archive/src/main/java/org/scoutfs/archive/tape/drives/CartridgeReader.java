@@ -115,8 +115,9 @@ public final class CartridgeReader implements TapeReader {
 
     private void mark(IOException why) throws IOException {
         if (marks) {
-            TapeStores.data(store).cartridges().change(label, record -> record.failed(Reason.of(why))
-                    .atLeast(CartridgeRecord.State.SUSPECT));
+            TapeStores.data(store)
+                    .cartridges()
+                    .change(label, record -> record.failed(Reason.of(why)).atLeast(CartridgeRecord.State.SUSPECT));
         }
     }
 

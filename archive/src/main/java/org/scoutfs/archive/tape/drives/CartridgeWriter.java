@@ -213,8 +213,10 @@ public final class CartridgeWriter implements AutoCloseable {
                 }
                 if (file.state() == TapeFile.State.DAMAGED) {
                     State state = file.archive() == null ? State.FULL : State.SUSPECT;
-                    data.cartridges().change(label, record -> record.failed(file.problem())
-                            .atLeast(state));
+                    data.cartridges()
+                            .change(
+                                    label,
+                                    record -> record.failed(file.problem()).atLeast(state));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

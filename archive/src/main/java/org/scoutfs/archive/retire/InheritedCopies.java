@@ -217,7 +217,7 @@ final class InheritedCopies {
             place = Objects.requireNonNull(new Copier(heir, () -> false).copy(ino, source, record.mtime(), null))
                     .place();
         } catch (Copier.SourceException e) {
-            unreadable(record, e.why());
+            unreadable(needed, e.why());
             return;
         }
         heir.makeDurable(heir.inspect(place));
@@ -300,13 +300,15 @@ final class InheritedCopies {
         bytes += record.size();
     }
 
-    private void unreadable(ArchiveRecord record, IOException why) throws IOException {
+    private void unreadable(Needed needed, IOException why) throws IOException {
+        ArchiveRecord record = needed.record();
         switch (why) {
             case GivenUpObjectException _ -> {}
             case ColdObjectException _ -> {
                 cold++;
                 orderedBytes += record.size();
             }
+            case ObjectException _ when !needed.kept() -> {}
             case ObjectException _ -> {
                 failed.add(Inheritance.key(record));
                 context.log()

@@ -37,7 +37,7 @@ final class NeededCopies implements AutoCloseable {
     private final ArchiveStore store;
     private final Inheritance inheritance;
 
-    /** Lines of the inode number, the record, and the heir's record or nothing, with a bar between them. */
+    /** Lines of the inode number, the record, the heir's record or nothing, and whether the store must have it. */
     private final SortedLines lines = new SortedLines(MEMORY_BYTES);
 
     private long added;
@@ -45,8 +45,9 @@ final class NeededCopies implements AutoCloseable {
     /**
      * @param places of these contents in the store; a repair leaves several
      * @param twins what the heir had of the same contents at some time
+     * @param kept false if only the states of other stores name it, for which the prune of this one keeps nothing
      */
-    record Needed(ArchiveRecord record, Set<Place> places, Set<ArchiveRecord> twins) {}
+    record Needed(ArchiveRecord record, Set<Place> places, Set<ArchiveRecord> twins, boolean kept) {}
 
     /** Takes the copies of one group of inodes. */
     @FunctionalInterface
@@ -72,7 +73,7 @@ final class NeededCopies implements AutoCloseable {
             for (FileFacts file : statuses.facts(inos, VolumeIndexes.Failed.THROW)) {
                 ArchiveRecord record = ArchiveRecord.of(file, store);
                 if (record != null && InheritedCopies.isNeeded(file, record)) {
-                    add(record, ArchiveRecord.of(file, inheritance.heir()));
+                    add(record, ArchiveRecord.of(file, inheritance.heir()), true);
                 }
             }
         }
@@ -81,7 +82,7 @@ final class NeededCopies implements AutoCloseable {
             if (changes != null) {
                 changes.read(stable, record -> {
                     if (record.kind() == CatalogRecord.Kind.INODE) {
-                        add(record.ino(), CatalogInode.decode(record.value()));
+                        add(record.ino(), CatalogInode.decode(record.value()), true);
                     }
                 });
             }
@@ -91,31 +92,36 @@ final class NeededCopies implements AutoCloseable {
         }
     }
 
-    /** Adds the copies that the states name, as the heir has them. */
+    /** Adds the copies that the store's states name, as the heir has them, and those of the other stores. */
     void addPast() throws FsException, IOException {
-        new Catalog(inheritance.storage(), context.clock()).forEachInode((_, ino, inode) -> add(ino, inode));
+        new Catalog(inheritance.storage(), context.clock()).forEachInode((_, ino, inode) -> add(ino, inode, true));
+        for (ArchiveStore other : context.stores().answering()) {
+            if (other.id() != store.id()) {
+                new Catalog(other.storage(), context.clock()).forEachInode((_, ino, inode) -> add(ino, inode, false));
+            }
+        }
     }
 
-    private void add(long ino, CatalogInode inode) throws IOException {
+    private void add(long ino, CatalogInode inode, boolean kept) throws IOException {
         ArchiveRecord record = ArchiveRecord.of(ino, inode, store);
         if (record != null) {
-            add(record, ArchiveRecord.of(ino, inode, inheritance.heir()));
+            add(record, ArchiveRecord.of(ino, inode, inheritance.heir()), kept);
         }
         ArchiveRecord interim = ArchiveRecord.interim(ino, inode, store);
         if (interim != null) {
-            add(interim);
+            add(interim, null, kept);
         }
     }
 
     void add(ArchiveRecord record) throws IOException {
-        add(record, null);
+        add(record, null, true);
     }
 
     /** @param heirs the heir's record in the same inode at the same time */
-    private void add(ArchiveRecord record, @Nullable ArchiveRecord heirs) throws IOException {
+    private void add(ArchiveRecord record, @Nullable ArchiveRecord heirs, boolean kept) throws IOException {
         boolean twin = heirs != null && InheritedCopies.isTwin(record, heirs);
         lines.add(HexFormat.of().toHexDigits(record.object().ino()) + "|" + record.text() + "|"
-                + (heirs != null && twin ? heirs.text() : ""));
+                + (heirs != null && twin ? heirs.text() : "") + "|" + kept);
         if (++added % 1024 == 0) {
             context.log().progress("listed " + Counted.of(added, "copy", "copies"));
         }
@@ -134,8 +140,11 @@ final class NeededCopies implements AutoCloseable {
                 group.clear();
             }
             number = Inheritance.group(record.object().ino());
-            Needed needed = group.computeIfAbsent(
-                    Inheritance.key(record), _ -> new Needed(record, new LinkedHashSet<>(), new LinkedHashSet<>()));
+            boolean kept = Boolean.parseBoolean(words[3]);
+            Needed needed = group.merge(
+                    Inheritance.key(record),
+                    new Needed(record, new LinkedHashSet<>(), new LinkedHashSet<>(), kept),
+                    (first, _) -> new Needed(first.record, first.places, first.twins, first.kept || kept));
             needed.places.add(record.place());
             ArchiveRecord twin = ArchiveRecord.parse(words[2]);
             if (twin != null) {

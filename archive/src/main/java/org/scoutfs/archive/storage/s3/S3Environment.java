@@ -27,7 +27,7 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
  * @param timeout how long a server may be silent
  */
 record S3Environment(Variables variables, Variables ofAgent, Path home, Role role, Duration timeout) {
-    /** Any of these shows that somebody has chosen credentials. Parts of two sets of keys are never mixed. */
+    /** Any of these shows that credentials were chosen. Parts of two sets of keys are never mixed. */
     private static final List<String> CREDENTIALS = List.of(
             "AWS_ACCESS_KEY_ID",
             "AWS_SECRET_ACCESS_KEY",

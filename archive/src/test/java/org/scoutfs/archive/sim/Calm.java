@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.DriftingClock;
 
@@ -379,23 +383,47 @@ final class Calm {
     /** Each file has its contents, and a recall fetches them once. */
     private void readAll() throws Exception {
         long needed = 0;
+        int packed = 0;
         for (Node file : files()) {
             long largest = 0;
+            boolean inPack = false;
             for (SimulatedStore store : world.stores) {
                 ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
                 largest = Math.max(largest, record == null ? 0 : store.objectBytes(record));
+                inPack |= record != null && SmallObjects.isGrouped(record.place());
             }
+            packed += inPack && isOffline(file) ? 1 : 0;
             // the table of a large object is read with the 64 KiB before it
             needed += largest + largest / 32;
         }
         long before = fetched();
+        world.stores.forEach(store -> store.packReads.clear());
         agents.startAll(true);
         Machine machine = world.any(life.machines);
         files().forEach(file -> life.programs.readUnchanged(machine, file));
         life.await("all files are read", life.programs::areOver);
-        long allowed = world.damaged ? 3 * needed : needed;
+        long allowed = (world.damaged ? 3 * needed : needed) + gaps(packed);
         world.require(
                 fetched() - before <= allowed, "recalls have fetched %d bytes, not %d", fetched() - before, allowed);
+    }
+
+    private boolean isOffline(Node file) throws Exception {
+        return life.cluster.call(() -> {
+            try (VolumeFile open = first.volume().open(file.ino, Volume.Access.READ)) {
+                return open.state().offline() > 0;
+            }
+        });
+    }
+
+    /** A read of neighbours includes what lies between them. Only each request that this saves may cost one gap. */
+    private long gaps(int packedFiles) {
+        List<Integer> reads =
+                world.stores.stream().flatMap(store -> store.packReads.stream()).toList();
+        return reads.stream()
+                .sorted(Comparator.reverseOrder())
+                .limit(Math.max(0, packedFiles - reads.size()))
+                .mapToLong(bytes -> Math.min(bytes, SmallObjects.MAX_GAP_BYTES))
+                .sum();
     }
 
     private long fetched() {

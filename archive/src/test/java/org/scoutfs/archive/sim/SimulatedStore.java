@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -112,6 +113,9 @@ sealed class SimulatedStore permits TapeStore {
 
     long storedBytes;
     long fetchedBytes;
+
+    /** The length of each read of a pack. */
+    final List<Integer> packReads = new ArrayList<>();
 
     /** Of the copies of files that were released. */
     long releasedBytes;

@@ -212,6 +212,9 @@ final class StoreClient implements ObjectStorage {
         int bytes = to.remaining();
         objects.read(name, position, to);
         store.fetchedBytes += SimulatedStore.isContents(name) ? bytes : 0;
+        if (name.startsWith("packs/")) {
+            store.packReads.add(bytes);
+        }
     }
 
     @Override

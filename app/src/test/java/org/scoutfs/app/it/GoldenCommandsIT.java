@@ -210,11 +210,13 @@ class GoldenCommandsIT {
     /** Each command that lists or shows, with what it is asked; the others do something. */
     private static Map<String, List<String>> listings() {
         String store = dir.resolve("store").toString();
-        assertThat(InProcess.run("archive", "init", "-p", at("/"), "--store", store)
+        assertThat(InProcess.run("archive", "store", "add", "-p", at("/"), "disk", store)
                         .exitCode())
                 .isZero();
         Map<String, List<String>> words = new TreeMap<>();
+        words.put("archive settings", List.of("-p", at("/")));
         words.put("archive status", List.of("-p", at("/"), "--store", store));
+        words.put("archive store list", List.of("-p", at("/")));
         words.put("counters", List.of(controlDirectory()));
         words.put("data-waiting", List.of("-I", "0", "-B", "0", "-p", at("/")));
         words.put("df", List.of("-p", at("/")));
@@ -271,6 +273,7 @@ class GoldenCommandsIT {
                         // RestoreIT, as does 'archive undelete', see UserHistoryIT. The other commands for users need
                         // an agent, see UserCommandsIT; 'archive verify' needs copies, and 'tape status' devices.
                         .filter(command -> !List.of(
+                                        "archive deleted",
                                         "archive explain",
                                         "archive log",
                                         "archive ls",

@@ -121,6 +121,10 @@ public final class ProgramRecalls {
             long ino = wait.getKey();
             int uid = uids.getOrDefault(ino, 0);
             FileFacts file = facts.get(ino);
+            if (readAhead.isInFlight(ino)) {
+                // It has become the neighbour of another recall while the mount was asked.
+                continue;
+            }
             if (!recalls
                     && !isStaging(ino)
                     && (file == null || file.marks(IndexMark.Kind.STAGE).isEmpty())) {

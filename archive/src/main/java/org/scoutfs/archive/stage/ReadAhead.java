@@ -92,7 +92,8 @@ final class ReadAhead {
             return;
         }
         List<OfflineFile> all = new ArrayList<>(List.of(wanted));
-        all.addAll(files);
+        // Other work may have taken a neighbour up while the mount was asked.
+        files.stream().filter(file -> !isStaging.test(file.ino())).forEach(all::add);
         stage(batches(all));
     }
 

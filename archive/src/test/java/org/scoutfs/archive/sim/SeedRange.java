@@ -1,7 +1,6 @@
 package org.scoutfs.archive.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -76,7 +75,6 @@ final class SeedRange {
 
     /**
      * Plants a mistake, and runs the recorded seed, then up to 100 others that can find it.
-     * {@code -Dscoutfs.mistake=PATTERN} selects mistakes by their names.
      *
      * @param method of {@link ArchiveSimulation}
      * @param finding a pattern: other findings do not show that this mistake is found
@@ -85,9 +83,6 @@ final class SeedRange {
     static void requireFinding(
             Mistake mistake, String method, Path dir, String finding, long recorded, Set<Feature> needed)
             throws Exception {
-        assumeTrue(Pattern.compile(System.getProperty("scoutfs.mistake", ""))
-                .matcher(mistake.name())
-                .find());
         // loading only the archive anew saves seconds
         MistakenEngine engine = new MistakenEngine(
                 mistake, mistake.where().startsWith("archive/") ? "org.scoutfs.archive." : "org.scoutfs.");

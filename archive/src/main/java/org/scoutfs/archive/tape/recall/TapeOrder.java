@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ public final class TapeOrder implements RecallLane {
         final List<Spot> spots;
 
         /** Parts that could not be read, and why. Without it, two damaged copies would be tried in turn for ever. */
-        final Map<String, String> damaged = new HashMap<>();
+        final Map<String, String> damaged = new ConcurrentHashMap<>();
 
         boolean program;
         long notBeforeNanos;

@@ -276,7 +276,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     @Override
     public StoredObject open(Copy copy) throws IOException {
-        return hasLoaded(copy.store())
+        // The visit also knows what was damaged on the cartridges of other stores.
+        return TapeStores.is(copy.store())
                 ? TapeStores.open(copy.store(), copy.place(), this)
                 : copy.store().open(copy.place());
     }

@@ -97,7 +97,7 @@ public final class CartridgeCheck {
             int errors = before.errors();
             // a recall may have failed between two turns
             data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
-            TapeDamage.removeHealed(store);
+            TapeDamage.removeHealed(job);
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
                     + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")
                     + (scan.hasProblems()

@@ -122,7 +122,7 @@ public final class Repack {
         }
         String copied = "copied " + ByteSizes.humanSpaced(copier.bytes()) + "; it ";
         if (!isEmptied(label, members, readBack)) {
-            TapeDamage.removeHealed(store);
+            TapeDamage.removeHealed(job);
             job.print(barcode + ": " + copied + "is kept");
             return false;
         }
@@ -230,7 +230,7 @@ public final class Repack {
     private boolean finish(String barcode, String what) throws IOException {
         data.removeFormerArchives(barcode);
         ReadBack.forget(store, barcode);
-        TapeDamage.removeHealed(store);
+        TapeDamage.removeHealed(job);
         job.print(barcode + what);
         return true;
     }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -11,6 +13,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
@@ -43,12 +46,19 @@ final class TapeDamage {
         return name == null ? null : new Place(name, Place.Part.parse(words[1]));
     }
 
-    /** Removes the notes of copies that are on sound cartridges now. */
-    static void removeHealed(ArchiveStore store) throws IOException {
+    /** Removes the notes of copies that are on sound cartridges now, and with a volume the marks of their files. */
+    static void removeHealed(JobContext job) throws IOException {
+        ArchiveStore store = job.store();
+        Staging staging = job.staging();
         for (long ino : store.damage().inos()) {
             Place place = place(store.damage().get(ino));
-            if (place != null && isTrusted(store, place)) {
+            if (place == null || !isTrusted(store, place)) {
+                continue;
+            }
+            if (staging == null) {
                 store.damage().remove(ino);
+            } else {
+                DamagedCopies.clear(staging.volume(), store, ino);
             }
         }
     }

@@ -1,5 +1,6 @@
 package org.scoutfs.app.archive;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -30,11 +31,12 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
     @Override
     public Integer call() throws FsException {
         StoreOptions stores = target.stores();
-        layout.check(stores.names().size());
+        layout.check(stores.isEmpty() ? 1 : stores.names().size());
+        List<String> names = stores.names();
         try (Host host = Host.system();
                 Volume volume = new MountedVolume(target.mountPath())) {
             stores.forMount(target.mountPath());
-            for (String store : stores.names()) {
+            for (String store : names) {
                 layout.make(store, stores.buckets(), volume, host, target.log());
             }
         }

@@ -386,7 +386,7 @@ class RulesInAgentTest {
     }
 
     @Test
-    void theCatalogHasTheRulesButNoMarks() throws Exception {
+    void theCatalogHasTheRulesAndPinsButNoOtherMarks() throws Exception {
         run(() -> {
             v.setRules(NO_TMP);
             long file = v.create("/p/a/tmp/f", 100);
@@ -396,7 +396,9 @@ class RulesInAgentTest {
 
             Catalog catalog = new Catalog(v.stores.getFirst().storage(), v.clock());
             CatalogLookup state = catalog.lookup(catalog.latest());
-            assertThat(state.inode(file).xattrs()).isEmpty();
+            assertThat(state.inode(file).xattrs())
+                    .singleElement()
+                    .matches(xattr -> IndexMark.Kind.PIN.parse(NameText.decode(xattr.name())) != null);
             assertThat(state.inode(Volume.ROOT).xattrs())
                     .map(xattr -> NameText.decode(xattr.name()))
                     .contains(PinLimits.RULES)

@@ -213,9 +213,13 @@ class TapeStoreTest {
             site.start(0, _ -> mountedWhile(site.volume(0), mounts, mounts.get()));
             site.pause(10);
 
-            Files.delete(site.places.getFirst().resolve(TapeSettings.NAME));
+            Path settings = site.places.getFirst().resolve(TapeSettings.NAME);
+            byte[] saved = Files.readAllBytes(settings);
+            Files.delete(settings);
             mounts.incrementAndGet();
             site.await("the mount is back", () -> site.lines.toString().contains("is back"));
+            site.await("it says what to do", () -> site.lines.toString().contains("scoutfs tape attach"));
+            Files.write(settings, saved);
             site.assertRight(List.of(ino));
         });
     }

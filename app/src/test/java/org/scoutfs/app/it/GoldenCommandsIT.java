@@ -302,8 +302,9 @@ class GoldenCommandsIT {
                     JsonLines.parse(shows(Stream.of(List.of(command.split(" ")), List.of("--json"), words)
                             .flatMap(List::stream)
                             .toArray(String[]::new)));
-            assertThat(objects).as(command).allSatisfy(object -> assertThat(object)
-                    .isNotEmpty());
+            assertThat(objects)
+                    .as(command)
+                    .allSatisfy(object -> assertThat(object).isNotEmpty());
             counts.put(command, objects.size());
         });
         assertThat(counts.remove("data-waiting")).isZero();

@@ -312,8 +312,9 @@ class RulesInAgentTest {
 
             v.vfs.setattr(CALLER, file, AttributeChanges.NONE.withSize(2 << 20));
 
-            v.await("the end of the pin", () -> v.facts(file).attributes().keySet().stream()
-                    .noneMatch(name -> name.contains(".pin.")));
+            v.await(
+                    "the end of the pin",
+                    () -> v.facts(file).attributes().keySet().stream().noneMatch(name -> name.contains(".pin.")));
             assertThat(v.facts(file).attribute(FailureMark.NAME)).isEqualTo(FailureMark.PIN_TOO_LARGE.value());
         });
     }

@@ -44,6 +44,10 @@ public enum BulkOrder {
     /** This one and the next walk a tree as {@link TreeAttributes} says. */
     GET_TREE_ATTRIBUTES(21),
     SET_TREE_ATTRIBUTES(22),
+    /** Takes and answers nothing. It is an fsync of its directory that needs no lock of the kernel. */
+    SYNC(23),
+    /** Takes nothing. The answer is for {@link Recalls#readTimes(MemorySegment)}. */
+    READ_TIMES(24),
     /** The {@link FileFacts} of a user's files. It takes a {@link UserRequest}, as do the next five. */
     USER_FACTS(14),
     REQUEST_STAGE(15),
@@ -152,6 +156,11 @@ public enum BulkOrder {
             case STAGE_FILES -> new Recalls(vfs, who).stage(in, out);
             case WAITING_PROGRAMS -> new Recalls(vfs, who).waitingPrograms(in, out);
             case OFFLINE_SIBLINGS -> new Recalls(vfs, who).offlineSiblings(in, out);
+            case READ_TIMES -> new Recalls(vfs, who).writeReadTimes(out);
+            case SYNC -> {
+                vfs.fsync(dir);
+                yield 0;
+            }
             case READ_FILES -> new NumberedFiles(vfs, who, in).read(out);
             case RECORD_FILES -> new NumberedFiles(vfs, who, in).record(out);
             case RELEASE_FILES -> new NumberedFiles(vfs, who, in).release(out);

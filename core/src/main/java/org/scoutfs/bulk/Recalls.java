@@ -2,7 +2,9 @@ package org.scoutfs.bulk;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -24,6 +26,8 @@ public final class Recalls {
 
     /** {@code ino u64 @0, nanoseconds u64 @8, uid u32 @16, tid u32 @20}. */
     private static final int PROGRAM_BYTES = 24;
+
+    public static final int READ_TIME_BYTES = 16;
 
     /** Behind "." and "..". */
     private static final long FIRST_NAME = 2;
@@ -71,6 +75,29 @@ public final class Recalls {
         } finally {
             vfs.release(open);
         }
+    }
+
+    /** Writes {@code ino u64, Unix time u64} of the files that programs have read, and returns the bytes. */
+    int writeReadTimes(MemorySegment out) throws FsException {
+        int used = 0;
+        for (Map.Entry<Long, Long> file : vfs.archiveFiles().readTimes().entrySet()) {
+            if (used + READ_TIME_BYTES > out.byteSize()) {
+                break;
+            }
+            Le.put64(out, used, file.getKey());
+            Le.put64(out, used + Long.BYTES, file.getValue());
+            used += READ_TIME_BYTES;
+        }
+        return used;
+    }
+
+    /** Reads the answer to {@link BulkOrder#READ_TIMES}: Unix times by inode number. */
+    public static Map<Long, Long> readTimes(MemorySegment answer) {
+        Map<Long, Long> times = new HashMap<>();
+        for (long at = 0; at + READ_TIME_BYTES <= answer.byteSize(); at += READ_TIME_BYTES) {
+            times.put(Le.u64(answer, at), Le.u64(answer, at + Long.BYTES));
+        }
+        return times;
     }
 
     /** @return bytes of the answer, an {@link Outcome} for each */

@@ -26,7 +26,9 @@ public enum Trouble {
     /** File locks do not hold on all hosts, although they were asked to, or a program has taken one lately. */
     FILE_LOCKS,
     /** A program holds a file lock that excludes one which a program on another mount holds. */
-    FILE_LOCK_CONFLICT;
+    FILE_LOCK_CONFLICT,
+    /** Programs have waited in vain for an archive agent to make room on the data device, and get ENOSPC. */
+    NO_SPACE;
 
     /** As the runtime directory and the metrics name it. */
     public String word() {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public record IndexMark(Kind kind, long high, long low) {
     public static final long MAX_NUMBER = 0xffff_ffffL;
 
+    /** The second number of the stage request for a program that waits. It sorts before the user's other requests. */
+    public static final long AWAITED = 0;
+
     /** The indexes, and what their numbers are. */
     public enum Kind {
         /** A user has asked for the contents: user id, and the Unix time at which they were archived. */
@@ -23,7 +26,11 @@ public record IndexMark(Kind kind, long high, long low) {
         /** A store lacks it because of a rule: 0 while that holds, 1 when it is due; the low half of the store's id. */
         EXCLUDED(244),
         /** A directory whose files may have other rules now: Unix time, and a count. */
-        MOVED(245);
+        MOVED(245),
+        /**
+         * It has the marks of a batch of files that an agent is to work on: the numbers of that agent and the batch.
+         */
+        BATCH(246);
 
         private final int major;
 

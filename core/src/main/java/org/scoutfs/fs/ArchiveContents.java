@@ -84,6 +84,14 @@ public interface ArchiveContents {
     /** Each thread once. */
     List<WaitingProgram> waitingPrograms(long ino);
 
+    /** As {@link #waitingPrograms}, for the writes that wait for room on the data device. */
+    default List<WaitingProgram> waitingForSpace(long ino) {
+        return List.of();
+    }
+
+    /** Waits, as a write would, until no block of a file is offline. */
+    default void awaitOnline(Inode inode) throws FsException {}
+
     /**
      * Ends waits for blocks {@code first..last} of an inode; returns how many.
      *

@@ -2,6 +2,7 @@ package org.scoutfs.fs;
 
 import java.lang.foreign.MemorySegment;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.LockMode;
@@ -108,6 +109,22 @@ public interface FileContents {
         throw new FsException(Errno.ENOTTY);
     }
 
-    /** Nobody waits for offline contents any more, now and from here on: ENOLINK. */
+    /** Returns how many of this mount's data blocks the writes of programs leave free. */
+    default long reservedBlocks() {
+        return 0;
+    }
+
+    /**
+     * Lets archive agents learn that a program uses a file, if it is partly offline or space is short. It does not
+     * wait.
+     *
+     * @param writtenBytes what the program is about to write; 0 if it reads
+     * @return null if agents need not know
+     */
+    default @Nullable FileUse track(Inode inode, long writtenBytes) {
+        return null;
+    }
+
+    /** Nobody waits for offline contents or space any more, now and from here on: ENOLINK. */
     default void endWaits() {}
 }

@@ -40,6 +40,7 @@ public final class FileSystem {
     private final InodeIndex index;
     private final LinkPaths linkPaths;
     private final QuotaCheck quota;
+    private final ReadTimes readTimes = new ReadTimes();
 
     public FileSystem(
             FsContext fs, FileContents contents, ExtendedAttributes xattrs, AccessControl access, QuotaCheck quota) {
@@ -60,7 +61,7 @@ public final class FileSystem {
         this.attributes = new AttributeOperations(fs, contents, xattrs, access);
         this.deletion = new Deletion(fs, contents, xattrs, symlinks);
         this.orphanScan = new OrphanScan(fs, deletion);
-        this.freedSpace = new FreedSpace(fs, orphanScan);
+        this.freedSpace = new FreedSpace(fs, orphanScan, contents::reservedBlocks);
         this.invalidator = new GroupInvalidator(fs, contents, quota);
         this.index = new InodeIndex(fs);
         this.linkPaths = new LinkPaths(fs, directories);
@@ -80,6 +81,10 @@ public final class FileSystem {
     /** For operations that found no space. */
     public FreedSpace freedSpace() {
         return freedSpace;
+    }
+
+    public ReadTimes readTimes() {
+        return readTimes;
     }
 
     public FsContext context() {

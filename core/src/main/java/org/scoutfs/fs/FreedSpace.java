@@ -1,8 +1,10 @@
 package org.scoutfs.fs;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.scoutfs.alloc.DataAllocator;
 import org.scoutfs.counter.Counter;
+import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Types;
@@ -52,6 +54,7 @@ public final class FreedSpace {
     private final Transactions transactions;
     private final HostClock clock;
     private final OrphanScan orphans;
+    private final LongSupplier reservedBlocks;
     private final Counter unlinked;
     private final Counter deleted;
     private final Counter freedData;
@@ -69,8 +72,10 @@ public final class FreedSpace {
         METADATA
     }
 
-    FreedSpace(FsContext fs, OrphanScan orphans) {
+    /** @param reservedBlocks how many data blocks count as none */
+    FreedSpace(FsContext fs, OrphanScan orphans, LongSupplier reservedBlocks) {
         this.fs = fs;
+        this.reservedBlocks = reservedBlocks;
         this.transactions = fs.transactions();
         this.clock = fs.host().clock();
         this.orphans = orphans;
@@ -79,8 +84,10 @@ public final class FreedSpace {
         this.freedData = fs.counters().get("alloc_free_data");
         this.searches = fs.counters().get("space_missed");
         this.successes = fs.counters().get("space_found");
-        this.data = new SpaceSearch(fs.host(), "data", this::frees, this::findData, DATA_LIMIT_NANOS);
-        this.metadata = new SpaceSearch(fs.host(), "metadata", this::frees, this::findMetadata, METADATA_LIMIT_NANOS);
+        this.data =
+                new SpaceSearch(fs.host(), "data", this::frees, this::findData, DATA_LIMIT_NANOS, this::writersFail);
+        this.metadata = new SpaceSearch(
+                fs.host(), "metadata", this::frees, this::findMetadata, METADATA_LIMIT_NANOS, () -> true);
     }
 
     /** What needs space. */
@@ -139,7 +146,12 @@ public final class FreedSpace {
 
     /** Whether a write would find no data block, as far as this mount has looked. */
     public boolean isDataFull() {
-        return shortage() == Shortage.DATA && data.isInVain();
+        return shortage() == Shortage.DATA && data.isInVain() && writersFail();
+    }
+
+    /** While blocks are reserved, writers wait for an archive agent, and only staging searches in vain. */
+    private boolean writersFail() {
+        return reservedBlocks.getAsLong() == 0 || fs.counters().troubles().now().containsKey(Trouble.NO_SPACE);
     }
 
     /** Whether everything that needs more metadata fails. */
@@ -159,7 +171,7 @@ public final class FreedSpace {
             return Shortage.METADATA;
         }
         DataAllocator blocks = transactions.logTree().dataAllocator();
-        return blocks.isLow() && blocks.availableBlocks() == 0 ? Shortage.DATA : Shortage.NONE;
+        return blocks.isLow() && blocks.availableBlocks() <= reservedBlocks.getAsLong() ? Shortage.DATA : Shortage.NONE;
     }
 
     private long frees() {

@@ -23,6 +23,11 @@ public interface FsCluster {
 
     StatfsResult statfs() throws FsException;
 
+    /** Returns how many blocks of the data device the volume may use; the greatest number if that is not known. */
+    default long totalDataBlocks() throws FsException {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * The next orphan in the committed fs tree at or after {@code ino}, 0 if there is none; log trees are not looked
      * at.

@@ -3,6 +3,7 @@ package org.scoutfs.fs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
@@ -40,6 +41,7 @@ final class SpaceSearch {
     private final LongSupplier frees;
     private final Finder finder;
     private final long limitNanos;
+    private final BooleanSupplier programsFail;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
 
@@ -76,8 +78,16 @@ final class SpaceSearch {
      * @param device what the log calls it
      * @param frees changes whenever something is freed here
      * @param limitNanos how long a caller waits
+     * @param programsFail whether a search in vain is worth a warning
      */
-    SpaceSearch(Host host, String device, LongSupplier frees, Finder finder, long limitNanos) {
+    SpaceSearch(
+            Host host,
+            String device,
+            LongSupplier frees,
+            Finder finder,
+            long limitNanos,
+            BooleanSupplier programsFail) {
+        this.programsFail = programsFail;
         this.host = host;
         this.device = device;
         this.frees = frees;
@@ -147,7 +157,7 @@ final class SpaceSearch {
         boolean result = false;
         try {
             result = finder.find();
-            if (!result) {
+            if (!result && programsFail.getAsBoolean()) {
                 report();
             }
         } catch (FsException e) {

@@ -218,4 +218,9 @@ public final class Ledger {
     public MemorySegment map(Area area, long bytes, long address) {
         return memory.map(area.offset(), bytes, address);
     }
+
+    /** Makes whole pages of what {@link #map} has returned zeros again, which take no memory. */
+    public void discard(MemorySegment pages) {
+        memory.discard(pages);
+    }
 }

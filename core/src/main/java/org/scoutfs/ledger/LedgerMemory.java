@@ -13,6 +13,6 @@ public interface LedgerMemory {
      */
     MemorySegment map(long offset, long bytes, long address);
 
-    /** Makes a whole part zeros again. */
+    /** Makes a part, or whole pages of it, zeros again. */
     void discard(MemorySegment part);
 }

@@ -15,6 +15,7 @@ public final class PageMemory {
     private static final CFunction MUNMAP = CFunction.ofInt("munmap");
     private static final CFunction MADVISE = CFunction.ofInt("madvise");
 
+    private static final int MADV_DONTNEED = 4;
     private static final int MADV_HUGEPAGE = 14;
     private static final int MADV_COLLAPSE = 25;
 
@@ -55,6 +56,11 @@ public final class PageMemory {
      */
     public static boolean collapse(MemorySegment memory) {
         return MADVISE.call(memory.address(), memory.byteSize(), MADV_COLLAPSE) == 0;
+    }
+
+    /** Makes whole pages of what {@link #allocate} has returned zeros again, which take no memory. */
+    public static void discard(MemorySegment pages) {
+        MADVISE.call(pages.address(), pages.byteSize(), MADV_DONTNEED);
     }
 
     /** As {@link #allocate}, given back by {@link #unmap}. */

@@ -62,6 +62,11 @@ final class ClusterAccess implements FsCluster {
     }
 
     @Override
+    public long totalDataBlocks() throws FsException {
+        return committed.statfs().totalDataBlocks();
+    }
+
+    @Override
     public long nextCommittedOrphan(long ino) throws FsException {
         BtreeItem item = trees.next(committed.getRoots().fsRoot(), Keys.orphan(ino));
         return item == null ? 0 : orphan(item.key());

@@ -19,6 +19,7 @@ import org.scoutfs.srch.SrchSearch;
 import org.scoutfs.trans.Transactions;
 import org.scoutfs.vfs.LocalArchiveQueries;
 import org.scoutfs.vfs.LocalVfs;
+import org.scoutfs.vfs.SimpleCredentials;
 
 /** The files of a mount, from cached items to the door. */
 final class FileParts {
@@ -67,6 +68,7 @@ final class FileParts {
         this.quota = new Quota(context);
         Xattrs xattrs = new Xattrs(context);
         this.data = new FileData(context, storage.data, quota, xattrs);
+        data.waitForSpace(mount.rid(), SimpleCredentials.root());
         this.fileSystem = new FileSystem(context, data, xattrs, xattrs.acls(), quota);
         SrchSearch search = new SrchSearch(storage.blocks, storage.trees, () -> searchRoots(client), counters);
         this.vfs = new LocalVfs(

@@ -45,14 +45,19 @@ public final class NewVolume {
      * @throws FileAlreadyExistsException if one of the files is there. Whatever is thrown, nothing new is left
      */
     public static void create(Path meta, Path data, InetSocketAddress... members) throws IOException {
+        create(meta, data, MkfsParameters.MIN_DEVICE_BYTES, members);
+    }
+
+    /** As the other, with a data file of another size. */
+    public static void create(Path meta, Path data, long dataBytes, InetSocketAddress... members) throws IOException {
         List<QuorumSlot> slots = new ArrayList<>();
         for (InetSocketAddress member : members) {
             slots.add(new QuorumSlot(slots.size(), address(member)));
         }
         long bytes = MkfsParameters.MIN_DEVICE_BYTES;
         MkfsParameters parameters =
-                parameters(bytes, bytes, slots, VolumeLayout.FORMAT_VERSION_MAX, DEFAULT_ZONE_BLOCKS);
-        List<String> problems = parameters.problems(false);
+                parameters(bytes, dataBytes, slots, VolumeLayout.FORMAT_VERSION_MAX, DEFAULT_ZONE_BLOCKS);
+        List<String> problems = parameters.problems(true);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
@@ -61,7 +66,7 @@ public final class NewVolume {
             for (Path file : List.of(meta, data)) {
                 Files.createFile(file);
                 made.add(file);
-                extend(file, bytes);
+                extend(file, file.equals(data) ? dataBytes : bytes);
             }
             try (BlockDevice metaDevice = FileDevice.open(meta, Access.READ_WRITE, Sharing.EXCLUSIVE);
                     BlockDevice dataDevice = FileDevice.open(data, Access.READ_WRITE, Sharing.EXCLUSIVE)) {

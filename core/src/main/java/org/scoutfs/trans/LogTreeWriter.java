@@ -44,6 +44,7 @@ public final class LogTreeWriter {
     private final Counters counters;
     private final Counter bloomSets;
     private final LongSupplier totalDataBlocks;
+    private volatile long knownDataBlocks;
     private final DataAllocator data;
     private final BtreeReader reader;
     private final BlockWriter writer = new BlockWriter();
@@ -167,7 +168,8 @@ public final class LogTreeWriter {
         itemBlocks = counted;
         ahead = Ahead.NOTHING;
         items = new BtreeWriter(blocks, counted, itemWriter, trees.itemRoot());
-        data.begin(lists, writer, trees.dataAvail(), trees.dataFreed(), totalDataBlocks.getAsLong());
+        knownDataBlocks = totalDataBlocks.getAsLong();
+        data.begin(lists, writer, trees.dataAvail(), trees.dataFreed(), knownDataBlocks);
         inodeCountDelta.set(trees.inodeCountDelta());
         leaves = leavesOf(trees.itemRoot());
         received = trees;
@@ -358,5 +360,10 @@ public final class LogTreeWriter {
             throw new IllegalStateException("no transaction is open");
         }
         return part;
+    }
+
+    /** Returns the size of the data device in blocks of 4 KiB. Any thread. */
+    public long totalDataBlocks() {
+        return knownDataBlocks;
     }
 }

@@ -2,6 +2,7 @@ package org.scoutfs.vfs;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -147,6 +148,19 @@ public interface ArchiveFiles {
     /** Who waits on this mount for one inode, each thread once. */
     default List<WaitingProgram> waitingPrograms(long ino) throws FsException {
         return List.of();
+    }
+
+    /** As {@link #waitingPrograms}, for the writes that wait for room on the data device. */
+    default List<WaitingProgram> waitingForSpace(long ino) throws FsException {
+        return List.of();
+    }
+
+    /** Waits, as a write would, until no block of a file is offline. */
+    default void awaitOnline(OpenFile file) throws FsException {}
+
+    /** Returns when programs on this mount have last read files: Unix times by inode number, of the latest files. */
+    default Map<Long, Long> readTimes() {
+        return Map.of();
     }
 
     /**

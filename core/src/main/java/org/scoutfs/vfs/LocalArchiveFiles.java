@@ -2,6 +2,7 @@ package org.scoutfs.vfs;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
@@ -264,6 +265,21 @@ final class LocalArchiveFiles implements ArchiveFiles {
     @Override
     public List<WaitingProgram> waitingPrograms(long ino) throws FsException {
         return contents().waitingPrograms(ino);
+    }
+
+    @Override
+    public List<WaitingProgram> waitingForSpace(long ino) throws FsException {
+        return contents().waitingForSpace(ino);
+    }
+
+    @Override
+    public void awaitOnline(OpenFile file) throws FsException {
+        contents().awaitOnline(LocalOpenFile.of(file).inode());
+    }
+
+    @Override
+    public Map<Long, Long> readTimes() {
+        return fs.readTimes().all();
     }
 
     @Override

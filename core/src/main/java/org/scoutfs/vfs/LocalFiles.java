@@ -9,11 +9,13 @@ import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.DirectoryVisitor;
 import org.scoutfs.fs.FileSystem;
+import org.scoutfs.fs.FileUse;
 import org.scoutfs.fs.FreedSpace;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.PageFill;
+import org.scoutfs.libc.OpenFlags;
 
 /** Open files and directories of a volume, for {@link LocalVfs}: reading, writing, making room, listing. */
 final class LocalFiles {
@@ -43,6 +45,10 @@ final class LocalFiles {
             LocalOpenFile file = LocalOpenFile.of(who, inode, flags, attributes);
             // Of losses that no caller was told of yet, the first one who syncs is told in any case.
             file.learns(fs.losses(ino));
+            // The kernel does not ask for what it has in its cache.
+            if (file.isRegular() && (flags & (Modes.O_ACCMODE | Modes.O_NOATIME | OpenFlags.O_NONBLOCK)) == 0) {
+                noteRead(file);
+            }
             done = true;
             return file;
         } finally {
@@ -92,12 +98,31 @@ final class LocalFiles {
         if (offset < 0) {
             throw new FsException(Errno.EINVAL);
         }
+        if (dst.byteSize() > 0 && local.isOfProgram()) {
+            noteRead(local);
+            FileUse use = local.use(fs, 0);
+            if (use != null) {
+                use.reads(offset);
+            }
+        }
         int count = fs.contents().read(local.inode(), local.flags(), offset, dst, mode, fill);
         // Nothing is read where only the lock is wanted.
         if (dst.byteSize() > 0) {
             accessed(local);
         }
         return count;
+    }
+
+    private void noteRead(LocalOpenFile file) {
+        fs.readTimes()
+                .add(file.ino(), fs.context().host().clock().coarseWallTime().seconds());
+    }
+
+    private void noteWrite(LocalOpenFile file, long bytes) {
+        FileUse use = file.use(fs, bytes);
+        if (use != null) {
+            use.writes();
+        }
     }
 
     private void accessed(LocalOpenFile file) {
@@ -186,6 +211,7 @@ final class LocalFiles {
         if (offset < 0 && (flags & Modes.O_APPEND) == 0) {
             throw new FsException(Errno.EINVAL);
         }
+        noteWrite(file, src.byteSize());
         if (!file.isBehindCaches()) {
             return writeContents(file, flags, offset, src, killSuidgid);
         }
@@ -283,6 +309,7 @@ final class LocalFiles {
         Inode inode = local.inode();
         int losses = inode.setIdLosses();
         boolean kill = killSuidgid || local.killSuidgid();
+        noteWrite(local, length);
         try {
             space.with(() -> {
                 fs.contents().fallocate(inode, mode, offset, length, kill);

@@ -8,6 +8,7 @@ import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.DirectoryReader;
 import org.scoutfs.fs.FileSystem;
+import org.scoutfs.fs.FileUse;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -21,6 +22,10 @@ final class LocalOpenFile implements OpenFile {
     private final boolean behindCaches;
     private final boolean hadOfflineContents;
     private volatile boolean keepsAccessTime;
+
+    /** Null unless archive agents are to know how the file is used. */
+    private volatile @Nullable FileUse use;
+
     private final AtomicBoolean released = new AtomicBoolean();
 
     /** How often the file had lost contents when the user of this open file was told last, or opened it. */
@@ -120,10 +125,34 @@ final class LocalOpenFile implements OpenFile {
         return lossesKnown.getAndSet(losses) < losses;
     }
 
+    /** Agents and backups open files with O_NOATIME, which is no use of them. */
+    boolean isOfProgram() {
+        return (flags & Modes.O_NOATIME) == 0;
+    }
+
+    /** As {@link FileContents#track}, once for all reads and writes through this open file. */
+    @Nullable
+    FileUse use(FileSystem fs, long writtenBytes) {
+        FileUse present = use;
+        if (present == null || present.isClosed()) {
+            // If two threads race here, the use of one of them ends when it has been idle.
+            FileUse next = fs.contents().track(inode, writtenBytes);
+            if (next != null) {
+                use = next;
+            }
+            return next;
+        }
+        return present;
+    }
+
     /** True once. */
     boolean markReleased() {
         if (!released.compareAndSet(false, true)) {
             return false;
+        }
+        FileUse last = use;
+        if (last != null) {
+            last.close();
         }
         DirectoryReader present = reader;
         if (present != null) {

@@ -63,7 +63,7 @@ public final class Cluster implements AutoCloseable {
     public static final long SHORTEST_DELAY_NANOS = 20_000;
     public static final long LONGEST_DELAY_NANOS = 300_000;
     static final long META_BYTES = 64L << 30;
-    static final long DATA_BYTES = 128L << 30;
+    public static final long DATA_BYTES = 128L << 30;
     private static final int MEMBER_ADDRESS = InetAddr.parse("10.0.0.1", 1).addr();
     private static final int PORT = 42000;
     private static final String OPTIONS = "meta_cache=64M,item_cache=16M,data_cache=4M";
@@ -116,7 +116,11 @@ public final class Cluster implements AutoCloseable {
 
     /** For tests that tell volumes apart. */
     public static Cluster withFsid(long seed, int slots, long fsid) throws Exception {
-        return new Cluster(seed, slots, 2, META_BYTES, DATA_BYTES, fsid);
+        return withFsid(seed, slots, fsid, DATA_BYTES);
+    }
+
+    public static Cluster withFsid(long seed, int slots, long fsid, long dataBytes) throws Exception {
+        return new Cluster(seed, slots, 2, META_BYTES, dataBytes, fsid);
     }
 
     private Cluster(long seed, int slots, long formatVersion, long metaBytes, long dataBytes, long fsid)

@@ -531,10 +531,12 @@ class TransactionsTest {
         assertThat(transactions.transSeq()).isEqualTo(seq);
         caches.dirtyRanges = 5000;
         caches.dirtyBytes = 5000 * 4096L;
-        assertThat(transactions.tryHold(true)).isNull();
         transactions.hold(true).close();
         assertThat(transactions.transSeq()).isGreaterThan(seq);
         assertThat(volume.counters.get("trans_commit_dirty_meta_full").get()).isPositive();
+        caches.dirtyRanges = 5000;
+        caches.dirtyBytes = 5000 * 4096L;
+        assertThat(transactions.tryHold(true)).isNull();
     }
 
     @Test

@@ -122,6 +122,8 @@ final class FuseParts {
                 options.maxReaders(),
                 negotiated.maxWriteBytes(),
                 negotiated.rings(),
+                // All that the kernel may read ahead at one time: 256 MiB by default.
+                (long) options.maxBackground() * negotiated.maxWriteBytes(),
                 slots,
                 host,
                 counters);

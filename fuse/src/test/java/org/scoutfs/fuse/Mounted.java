@@ -77,6 +77,10 @@ public final class Mounted implements AutoCloseable {
         return counters.get(counter).get();
     }
 
+    public long gauge(String name) {
+        return counters.gauges().get(name);
+    }
+
     @Override
     public void close() throws IOException {
         vfs.locks.grantAll();

@@ -122,10 +122,12 @@ public record MountFacts(String ident, MountFiles files, Map<String, Long> figur
     }
 
     /**
-     * Whether programs cannot write for want of data blocks. A mount that writes no more does not see what others free
-     * since: the volume does. What a mount has is used up before the volume has none.
+     * Whether writes fail for want of data blocks, and do not wait. A mount that writes no more does not see what
+     * others free since: the volume does. What a mount has is used up before the volume has none.
      */
     public boolean isDataFull() {
-        return figure("data_full") != 0 && volume.getOrDefault("spare_data_blocks", 0L) < AllocLevels.DATA_REFILL;
+        return figure("data_full") != 0
+                && figure("space_waiting") == 0
+                && volume.getOrDefault("spare_data_blocks", 0L) < AllocLevels.DATA_REFILL;
     }
 }

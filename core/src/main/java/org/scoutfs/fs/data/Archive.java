@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.alloc.Extent;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.fs.ArchiveContents;
 import org.scoutfs.fs.Inode;
@@ -102,6 +104,30 @@ final class Archive implements ArchiveContents {
     @Override
     public List<WaitingProgram> waitingPrograms(long ino) {
         return data.waits().programs(ino);
+    }
+
+    @Override
+    public List<WaitingProgram> waitingForSpace(long ino) {
+        return data.space().writers().programs(ino);
+    }
+
+    @Override
+    public void awaitOnline(Inode inode) throws FsException {
+        while (true) {
+            OfflineWaits.Waiter waiter;
+            ClusterLock group = data.fs().locks().lockInode(inode.ino(), LockMode.READ);
+            try {
+                InodeItem item = inode.refresh(data.fs().items(), group);
+                waiter = data.offline(
+                        item, inode.ino(), group, 0, DataContext.lastBlock(item.size()), OfflineWaits.WRITE);
+            } finally {
+                group.unlock(LockMode.READ);
+            }
+            if (waiter == null) {
+                return;
+            }
+            data.waits().await(waiter);
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ record DataContext(
         ExtentLocks locks,
         ChangeStamps stamps,
         OfflineWaits waits,
+        SpaceWaits space,
         ContentsSync sync,
         DataCounters counters) {
 
@@ -42,6 +43,11 @@ record DataContext(
             throws FsException {
         if (item.offlineBlocks() == 0 || last < first) {
             return null;
+        }
+        if (op == OfflineWaits.WRITE && space.neverFits(item.onlineBlocks() + item.offlineBlocks())) {
+            throw new FsException(
+                    Errno.ENOSPC,
+                    "inode " + ino + " is larger than the data device, so it cannot be staged for a write");
         }
         Extents extents = extents(ino, group);
         locks.read(ino).lock();

@@ -42,7 +42,30 @@ final class Fallocation {
             throw new FsException(Errno.EFBIG);
         }
         Modification.checkWritable(fs);
-        try (Modification m = new Modification(fs)) {
+        SpaceClaim claim = new SpaceClaim(data);
+        while (true) {
+            try {
+                attempt(inode, mode, offset, length, killSuidgid, claim);
+                return;
+            } catch (FsException e) {
+                if (!claim.isCauseOf(e)
+                        || data.space().neverFits(length >>> DataIo.BLOCK_SHIFT)
+                        || !data.space().await(inode.ino(), missingBytes(inode, length))) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Estimates what a call still needs: most calls give blocks to a new file. */
+    private static long missingBytes(Inode inode, long length) {
+        InodeItem item = inode.lastItem();
+        return Math.max(DataIo.BLOCK, length - (item == null ? 0 : item.size()));
+    }
+
+    private void attempt(Inode inode, int mode, long offset, long length, boolean killSuidgid, SpaceClaim claim)
+            throws FsException {
+        try (Modification m = new Modification(data.fs())) {
             m.lock(inode);
             if (!Modes.isRegular(inode.item().mode())) {
                 throw new FsException(Modes.isDirectory(inode.item().mode()) ? Errno.EISDIR : Errno.ENODEV);
@@ -58,7 +81,7 @@ final class Fallocation {
             while (block <= last) {
                 InodeItem item = inode.item();
                 data.quota().check(QuotaCheck.OP_DATA, item.proj(), item.uid(), item.gid());
-                block = batch(m, inode, block, last, (mode & KEEP_SIZE) != 0 ? 0 : end, killSuidgid);
+                block = batch(m, inode, block, last, (mode & KEEP_SIZE) != 0 ? 0 : end, killSuidgid, claim);
             }
         }
     }
@@ -69,7 +92,8 @@ final class Fallocation {
      * @param newEnd what the size may grow to, 0 = not at all
      * @return block to go on at
      */
-    private long batch(Modification m, Inode inode, long first, long last, long newEnd, boolean killSuidgid)
+    private long batch(
+            Modification m, Inode inode, long first, long last, long newEnd, boolean killSuidgid, SpaceClaim blocks)
             throws FsException {
         boolean mayGrow = newEnd > inode.item().size();
         m.expect(inode, mayGrow);
@@ -82,7 +106,6 @@ final class Fallocation {
             InodeItem changed = inode.copyForChange();
             Privileges.drop(data, m, inode, changed, killSuidgid);
             Extents extents = data.extents(inode.ino(), m.group(inode));
-            DataBlocks blocks = data.blocks();
             FsException failure = null;
             long block = first;
             try {
@@ -92,6 +115,7 @@ final class Fallocation {
                         block = next.end();
                         continue;
                     }
+                    blocks.beginPiece();
                     block += allocate(inode, extents, blocks, next, block, last, changed);
                     i++;
                 }

@@ -2,12 +2,16 @@ package org.scoutfs.fs.data;
 
 import java.lang.foreign.MemorySegment;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.fs.ArchiveContents;
+import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.ExtendedAttributes;
 import org.scoutfs.fs.FileContents;
+import org.scoutfs.fs.FileUse;
 import org.scoutfs.fs.FsContext;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
@@ -35,6 +39,7 @@ public final class FileData implements FileContents, AutoCloseable {
         DataIo io = new DataIo(device, fs.host(), fs.counters(), IO_THREADS);
         ChangeStamps stamps = new ChangeStamps();
         PageCache pages = pages(fs, io, stamps);
+        OfflineWaits offline = new OfflineWaits(fs.counters(), fs.host().clock()::nanoTime);
         this.data = new DataContext(
                 fs,
                 quota,
@@ -43,7 +48,8 @@ public final class FileData implements FileContents, AutoCloseable {
                 pages,
                 new ExtentLocks(),
                 stamps,
-                new OfflineWaits(fs.counters(), fs.host().clock()::nanoTime),
+                offline,
+                new SpaceWaits(fs, offline),
                 new ContentsSync(fs, pages, io),
                 DataCounters.of(fs.counters()));
         this.prefetch = new Prefetch(data);
@@ -65,6 +71,25 @@ public final class FileData implements FileContents, AutoCloseable {
                 io.close();
             }
         }
+    }
+
+    /** From now on writers wait for space if an archive agent offers to make room. */
+    public void waitForSpace(long rid, Credentials administrator) {
+        data.space().start(rid, new SpaceMarks(data.fs(), data.xattrs(), administrator));
+    }
+
+    @Override
+    public long reservedBlocks() {
+        return data.space().reserveBlocks();
+    }
+
+    @Override
+    public @Nullable FileUse track(Inode inode, long writtenBytes) {
+        InodeItem item = inode.lastItem();
+        boolean offline = item != null && item.offlineBlocks() > 0;
+        return offline || writtenBytes > 0 && data.space().isShort(writtenBytes)
+                ? data.space().track(inode.ino())
+                : null;
     }
 
     /** What commits write. */
@@ -130,6 +155,7 @@ public final class FileData implements FileContents, AutoCloseable {
     @Override
     public void endWaits() {
         data.waits().end();
+        data.space().stop();
         truncation.finishAll();
     }
 
@@ -178,6 +204,7 @@ public final class FileData implements FileContents, AutoCloseable {
     public void forceUnmount() {
         data.io().forceUnmount();
         data.waits().end();
+        data.space().end();
     }
 
     /** Ends the workers and gives the memory back. Pages that are still dirty are lost. */

@@ -56,6 +56,9 @@ final class FileWriter {
     private final MemorySegment src;
     private final boolean killSuidgid;
 
+    /** Null if the write cannot wait for space, and so may use the reserve. */
+    private final @Nullable SpaceClaim claim;
+
     private long length;
     private long offset;
     private long done;
@@ -90,6 +93,7 @@ final class FileWriter {
         this.offset = offset;
         this.src = src;
         this.killSuidgid = killSuidgid;
+        this.claim = purpose == Purpose.WRITE ? new SpaceClaim(data) : null;
         this.length = Math.min(src.byteSize(), Integer.MAX_VALUE & -BLOCK);
     }
 
@@ -98,9 +102,8 @@ final class FileWriter {
         if (length == 0) {
             return 0;
         }
-        OfflineWaits.@Nullable Waiter waiter;
-        while ((waiter = attempt()) != null) {
-            data.waits().await(waiter);
+        while (!attemptOrWait()) {
+            // The contents are online now, or there may be space.
         }
         Writeback writeback = data.pages().writeback();
         if (onlyNew) {
@@ -120,6 +123,26 @@ final class FileWriter {
         }
         // What is beyond the end of the file needs no place.
         return isMapped() && done == length ? (int) src.byteSize() : (int) done;
+    }
+
+    /** Returns false after it has waited. Nothing is written then. */
+    private boolean attemptOrWait() throws FsException {
+        OfflineWaits.@Nullable Waiter waiter;
+        try {
+            waiter = attempt();
+        } catch (FsException e) {
+            if (claim == null || !claim.isCauseOf(e)) {
+                throw e;
+            }
+            if (!data.space().await(ino, length) && !claim.takeTheRest()) {
+                throw e;
+            }
+            return false;
+        }
+        if (waiter != null) {
+            data.waits().await(waiter);
+        }
+        return waiter == null;
     }
 
     /** What has to hold under the locks before anything is staged. */
@@ -281,6 +304,7 @@ final class FileWriter {
         long first = position >>> SHIFT;
         long last = (position + bytes - 1) >>> SHIFT;
         try {
+            DataBlocks blocks = claim == null ? data.blocks() : claim(claim, m, last);
             fs.items().dirty(inode.key(), m.group(inode));
             if (visible) {
                 OfflineVersions.beforeChange(data, m, inode);
@@ -292,7 +316,7 @@ final class FileWriter {
             Extents extents = data.extents(ino, m.group(inode));
             BlockMapper mapper = new BlockMapper(
                     extents,
-                    data.blocks(),
+                    blocks,
                     fs.options().dataPreallocBlocks(),
                     fs.options().dataPreallocContigOnly());
             long written;
@@ -340,6 +364,20 @@ final class FileWriter {
             }
             m.release();
         }
+    }
+
+    /** An append that ended where the mapped blocks end could not go on later: others may append behind it. */
+    private DataBlocks claim(SpaceClaim blocks, Modification m, long last) throws FsException {
+        if (done == 0 || length > PIECE_BYTES) {
+            blocks.beginPiece();
+        }
+        if (done == 0 && (openFlags & Modes.O_APPEND) != 0 && blocks.mayCutShort()) {
+            FileExtent extent = data.extents(ino, m.group(inode)).next(last);
+            if (extent == null || !extent.contains(last) || !extent.isMapped()) {
+                throw blocks.refuse();
+            }
+        }
+        return blocks;
     }
 
     /** A block that keeps some of its contents must be in memory; one that has none begins as zeros. */

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -34,6 +35,12 @@ final class OfflineWaits {
 
     /** Operations that may wait at once: some megabytes. */
     private static final int MOST = 65_536;
+
+    /**
+     * Large writes soon use up the room for work that is put aside. So many more may wait for space on their threads,
+     * which leaves enough threads to the agent.
+     */
+    private static final int MAX_BLOCKED = 512;
 
     private static final System.Logger LOG = System.getLogger("org.scoutfs.fs.data");
 
@@ -75,6 +82,8 @@ final class OfflineWaits {
     private final Counter refused;
     private final LongSupplier nanoTime;
     private final int most;
+    private final boolean forSpace;
+    private final AtomicInteger blocked = new AtomicInteger();
     private long ids;
     private boolean ended;
     private boolean refusalLogged;
@@ -85,11 +94,21 @@ final class OfflineWaits {
     }
 
     OfflineWaits(Counters counters, LongSupplier nanoTime, int most) {
+        this(counters, nanoTime, most, false);
+    }
+
+    private OfflineWaits(Counters counters, LongSupplier nanoTime, int most, boolean forSpace) {
         this.nanoTime = nanoTime;
-        this.waits = counters.get("data_wait");
-        this.refused = counters.get("data_wait_refused");
+        this.waits = counters.get(forSpace ? "space_wait" : "data_wait");
+        this.refused = counters.get(forSpace ? "space_wait_refused" : "data_wait_refused");
         this.most = most;
-        counters.gauge("data_waiting", this::count);
+        this.forSpace = forSpace;
+        counters.gauge(forSpace ? "space_waiting" : "data_waiting", this::count);
+    }
+
+    /** Returns the same for writes that wait until an agent has made room on the data device. */
+    static OfflineWaits forSpace(Counters counters, LongSupplier nanoTime) {
+        return new OfflineWaits(counters, nanoTime, MOST, true);
     }
 
     /** Operations waiting now. */
@@ -149,12 +168,20 @@ final class OfflineWaits {
         try {
             place = CallerThread.park(() -> cancel(waiter));
         } catch (FsException e) {
-            finish(waiter, 0);
-            refused.increment();
-            throw e;
+            if (!forSpace || e.errno() != Errno.EAGAIN || blocked.get() >= MAX_BLOCKED) {
+                finish(waiter, 0);
+                refused.increment();
+                throw e;
+            }
+            place = null;
         }
         if (place == null) {
-            block(waiter);
+            blocked.incrementAndGet();
+            try {
+                block(waiter);
+            } finally {
+                blocked.decrementAndGet();
+            }
             return;
         }
         boolean over;
@@ -248,6 +275,19 @@ final class OfflineWaits {
             lock.unlock();
         }
         all.forEach(waiter -> finish(waiter, Errno.ENOLINK.number()));
+    }
+
+    /** Lets all operations begin again. */
+    void wakeAll() {
+        List<Waiter> all;
+        lock.lock();
+        try {
+            all = List.copyOf(waiters);
+        } finally {
+            lock.unlock();
+        }
+        // Those that have waited longest go first.
+        all.stream().sorted(Comparator.comparingLong(waiter -> waiter.id)).forEach(waiter -> finish(waiter, 0));
     }
 
     /** The inode's offline blocks became fewer, or its group lock is being given up. */

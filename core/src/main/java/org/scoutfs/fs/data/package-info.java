@@ -35,6 +35,10 @@
  * moves data_seq or times of what it stages into. They finish a truncate that a crash interrupted, as everything does
  * that maps blocks.
  *
+ * <p><b>A full device.</b> While an archive agent offers to make room, a write or fallocate that finds no blocks gives
+ * up everything in the same way, and waits in {@link org.scoutfs.fs.data.SpaceWaits}. Staging and mapped pages never
+ * wait there: they use the reserve that {@link org.scoutfs.fs.data.SpaceClaim} leaves.
+ *
  * <p><b>Lock order</b>, after that of {@link org.scoutfs.fs}: transaction hold, extent lock, then one of the leaves:
  * monitor of a {@link org.scoutfs.fs.data.CachedFile}, the frames' lock inside of it, the page cache's lock, the lock
  * of {@link org.scoutfs.fs.data.OfflineWaits} or {@link org.scoutfs.fs.data.Prefetch}. No leaf is held across device

@@ -14,14 +14,19 @@ final class BulkIoctls {
 
     private BulkIoctls() {}
 
-    /** Release and stage change no bytes, and marks are durable on return: a crash amid these loses no change. */
+    /** Release and stage change no bytes, so a crash amid these loses no change. */
     static boolean leavesChangeToLose(IoctlCall c) {
         BulkOrder order = BulkOrder.of(c.u32(32));
         return order != null
                 && order.changes()
                 && order != BulkOrder.RELEASE_FILES
                 && order != BulkOrder.STAGE_FILES
-                && order != BulkOrder.CHANGE_ATTRIBUTES;
+                && !commits(order);
+    }
+
+    /** An agent works all the time. If its changes could be lost, each crash of the daemon would end the mount. */
+    private static boolean commits(BulkOrder order) {
+        return order == BulkOrder.CHANGE_ATTRIBUTES || order == BulkOrder.RECORD_FILES;
     }
 
     /**
@@ -52,7 +57,7 @@ final class BulkIoctls {
         c.memory().read(c.u64(0), in);
         MemorySegment out = MemorySegment.ofArray(new byte[(int) outBytes]);
         int used = order.run(c.vfs(), c.who(), names, c.ino(), in, out);
-        if (order == BulkOrder.CHANGE_ATTRIBUTES) {
+        if (commits(order)) {
             c.vfs().fsync(Vfs.ROOT_INO);
         }
         c.memory().write(c.u64(16), out.asSlice(0, used));

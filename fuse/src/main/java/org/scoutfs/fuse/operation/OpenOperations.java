@@ -22,6 +22,7 @@ import org.scoutfs.fuse.protocol.Wire.OpenIn;
 import org.scoutfs.fuse.protocol.Wire.OpenOut;
 import org.scoutfs.fuse.protocol.Wire.ReleaseIn;
 import org.scoutfs.fuse.transport.Exchange;
+import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.vfs.Vfs;
 
 /** Opening, making and closing files. */
@@ -43,6 +44,7 @@ final class OpenOperations {
         boolean shared = (flags & Modes.O_ACCMODE) != 0
                 && (!session.vfs.isOwn(ino) || session.groups.of(ino).isWanted());
         OpenFile file = session.vfs.open(x.caller(), ino, flags, kill);
+        awaitContentsToAppendTo(file, flags);
         Handle handle = opened(file, flags);
         session.mark(ino, KernelGroup.OPENED);
         long fh = session.files.give(x, handle);
@@ -55,12 +57,35 @@ final class OpenOperations {
     }
 
     /**
+     * A write that waits holds the lock of its inode in the kernel, and a rename or removal then waits for that with
+     * its directories locked. An open holds nothing. So a program that has said that it will append waits here.
+     */
+    private void awaitContentsToAppendTo(OpenFile file, int flags) throws FsException {
+        int deciding = Modes.O_APPEND | Modes.O_TRUNC | OpenFlags.O_NONBLOCK;
+        if (!file.writable() || !file.hadOfflineContents() || (flags & deciding) != Modes.O_APPEND) {
+            return;
+        }
+        boolean online = false;
+        try {
+            session.vfs.archiveFiles().awaitOnline(file);
+            online = true;
+        } finally {
+            if (!online) {
+                session.vfs.release(file);
+            }
+        }
+    }
+
+    /**
      * Before a FLUSH older kernels take the inode's mutex, which a write holds while it waits for offline contents. An
-     * archive agent that closes the file between two parts would never stage the second. POSIX locks that are taken
-     * through such a handle end with its RELEASE.
+     * archive agent that closes the file between two parts would never stage the second. Nor would it make room for a
+     * write that waits for space; it is known by the flags of its opens. POSIX locks that are taken through such a
+     * handle end with its RELEASE.
      */
     private boolean mustNotFlush(OpenFile file) {
-        return file.hadOfflineContents() && session.terms.minor() < Wire.MINOR_AWAITS_WRITE_BACK;
+        int ofAgent = Modes.O_NOATIME | OpenFlags.O_NONBLOCK;
+        return (file.hadOfflineContents() || (file.flags() & ofAgent) == ofAgent)
+                && session.terms.minor() < Wire.MINOR_AWAITS_WRITE_BACK;
     }
 
     /** The handle of a file that was there before. */

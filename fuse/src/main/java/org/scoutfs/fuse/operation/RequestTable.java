@@ -93,7 +93,7 @@ final class RequestTable {
         row(Opcode.READDIRPLUS, directories::readdirplus, SHARED, READS, NEVER, LISTS);
         row(Opcode.RELEASEDIR, directories::releasedir, FREE, CHANGES, NEVER, NO_CALLER, UNAWAITED);
 
-        row(Opcode.OPEN, unasked ? UNWANTED : opens::open, FREE, CHANGES, NEVER, CHECKED);
+        row(Opcode.OPEN, unasked ? UNWANTED : opens::open, FREE, CHANGES, BY_DAEMON, CHECKED);
         row(Opcode.CREATE, opens::create, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
         row(Opcode.TMPFILE, opens::tmpfile, FREE, CHANGES, NEVER, CHECKED);
         row(Opcode.FLUSH, unasked ? UNWANTED : opens::flush, FREE, CHANGES, NEVER);
@@ -102,7 +102,7 @@ final class RequestTable {
         row(Opcode.READ, reads::read, FREE, READS, BY_DAEMON, NO_CALLER, REPORTS_SIZE);
         row(Opcode.LSEEK, reads::lseek, FREE, READS, NEVER, AFTER_STORES);
         row(Opcode.WRITE, writes::write, FREE, CHANGES, BY_DAEMON, NO_CALLER);
-        row(Opcode.FALLOCATE, writes::fallocate, FREE, CHANGES, NEVER, AFTER_STORES);
+        row(Opcode.FALLOCATE, writes::fallocate, FREE, CHANGES, BY_DAEMON, AFTER_STORES);
         row(Opcode.IOCTL, ioctls::ioctl, FREE, CHANGES, NEVER, AFTER_STORES);
 
         if (session.locks != null) {

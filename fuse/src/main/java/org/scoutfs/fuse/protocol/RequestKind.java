@@ -38,7 +38,7 @@ public record RequestKind(int opcode, String name, Mutex mutex, Effect effect, A
         NEVER,
         /** At ESTALE the kernel begins the whole system call again, once. */
         BY_KERNEL,
-        /** It is parked while it waits for offline contents or a file lock, and executed again. */
+        /** It is parked while it waits for offline contents, space or a file lock, and executed again. */
         BY_DAEMON
     }
 

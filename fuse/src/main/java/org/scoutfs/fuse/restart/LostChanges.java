@@ -1,6 +1,7 @@
 package org.scoutfs.fuse.restart;
 
 import java.util.Set;
+import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
@@ -11,11 +12,14 @@ import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
 import org.scoutfs.fuse.protocol.Wire.FsyncIn;
+import org.scoutfs.fuse.protocol.Wire.IoctlIn;
 import org.scoutfs.fuse.protocol.Wire.WriteIn;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
+import org.scoutfs.ioctl.IoctlNumbers;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.vfs.Vfs;
 
@@ -38,6 +42,9 @@ final class LostChanges implements DeferredWriteback.Observer {
     /** No inode has this number. Its loss is the one that syncfs(2) reports. */
     private static final long WHOLE_VOLUME = -1;
 
+    /** Where the structure of a BULK ioctl has its order. */
+    private static final int BULK_ORDER = 32;
+
     private final Ledger ledger;
     private final Vfs vfs;
     private final OpenFiles files;
@@ -45,8 +52,18 @@ final class LostChanges implements DeferredWriteback.Observer {
     private final ChangeRecords records;
     private final Counter reported;
 
-    /** {@link ChangeRecords#stamp} before the sync that a reader executes. */
-    private final ThreadLocal<long[]> syncing = ThreadLocal.withInitial(() -> new long[1]);
+    private final ThreadLocal<Sync> syncing = ThreadLocal.withInitial(Sync::new);
+
+    /** The sync that a reader executes. */
+    private static final class Sync {
+        /** {@link ChangeRecords#stamp} before it. */
+        long stamp;
+
+        /** The number of the last request that was an ioctl with {@link BulkOrder#SYNC}. Its reply overwrites that. */
+        long ioctl;
+
+        long handle;
+    }
 
     LostChanges(Ledger ledger, Vfs vfs, OpenFiles files, HandleRecords handles, Counters counters) {
         this.ledger = ledger;
@@ -117,8 +134,17 @@ final class LostChanges implements DeferredWriteback.Observer {
 
     /** The request is about to be executed. */
     void before(Exchange x) throws MalformedRequestException {
+        Request request = x.request();
+        if (request.opcode() == Opcode.IOCTL
+                && request.int32(IoctlIn.CMD) == (int) IoctlNumbers.BULK
+                && request.int32(IoctlIn.SIZE + BULK_ORDER) == BulkOrder.SYNC.number()) {
+            syncing.get().ioctl = request.unique();
+        }
         if (isSync(x)) {
-            syncing.get()[0] = records.stamp(x.ino());
+            Sync sync = syncing.get();
+            sync.stamp = records.stamp(x.ino());
+            // All three kinds of request begin with the handle.
+            sync.handle = request.int64(FsyncIn.FH);
         }
     }
 
@@ -138,10 +164,10 @@ final class LostChanges implements DeferredWriteback.Observer {
     private void noteChanges(Exchange x) throws MalformedRequestException {
         RequestKind kind = x.inFlight().type();
         switch (kind.opcode()) {
-            case Opcode.FSYNC, Opcode.FSYNCDIR -> records.synced(x.ino(), syncing.get()[0]);
+            case Opcode.FSYNC, Opcode.FSYNCDIR -> records.synced(x.ino(), syncing.get().stamp);
             case Opcode.WRITE -> {
                 if (isSync(x)) {
-                    records.synced(x.ino(), syncing.get()[0]);
+                    records.synced(x.ino(), syncing.get().stamp);
                 } else {
                     records.wrote(x.ino(), vfs.openTransaction());
                 }
@@ -155,7 +181,9 @@ final class LostChanges implements DeferredWriteback.Observer {
             case Opcode.FALLOCATE -> changed(x.ino());
             case Opcode.TMPFILE -> changed(NodeId.ino(x.givenNode()));
             case Opcode.IOCTL -> {
-                if (!x.hasNothingToLose()) {
+                if (isSync(x)) {
+                    records.synced(x.ino(), syncing.get().stamp);
+                } else if (!x.hasNothingToLose()) {
                     changed(x.ino());
                 }
             }
@@ -188,12 +216,15 @@ final class LostChanges implements DeferredWriteback.Observer {
             return false;
         }
         boolean first = records.takeLoss(x.ino());
-        return handles.takeLoss(x.request().int64(opcode == Opcode.WRITE ? WriteIn.FH : FsyncIn.FH)) || first;
+        return handles.takeLoss(syncing.get().handle) || first;
     }
 
     /** Whether the request syncs one inode. After writes with O_DSYNC through its pages the kernel sends an FSYNC. */
     private boolean isSync(Exchange x) throws MalformedRequestException {
         int opcode = x.request().opcode();
+        if (opcode == Opcode.IOCTL) {
+            return syncing.get().ioctl == x.request().unique();
+        }
         if (opcode != Opcode.WRITE) {
             return opcode == Opcode.FSYNC || opcode == Opcode.FSYNCDIR;
         }

@@ -25,14 +25,18 @@ final class LargeRequests {
 
     private static final int LAST_ATTEMPT = 1024;
 
-    private final int processor;
-    private final RingMemory memory;
+    private final QueueMemory memory;
 
     /** By entry, which one reader has at a time. */
     private final int[] counts = new int[RingQueue.ENTRIES];
 
-    LargeRequests(int processor, RingMemory memory) {
-        this.processor = processor;
+    /**
+     * The kernel uses the entries from the last one down. Huge pages do not reach far below those in use, since the
+     * {@link RingBudget} would have to call all entries down to there.
+     */
+    private int firstUsed = RingQueue.ENTRIES - 16;
+
+    LargeRequests(QueueMemory memory) {
         this.memory = memory;
     }
 
@@ -55,26 +59,37 @@ final class LargeRequests {
         if (readAhead && !unbound) {
             TransportCalls.unbind();
         } else if (unbound && !readAhead) {
-            TransportCalls.bindToProcessor(processor);
+            TransportCalls.bindToProcessor(memory.processor());
         }
         return readAhead;
     }
 
-    /** The kernel refuses while a transfer of a neighbour has pinned a page. */
     private void count(int index) {
+        firstUsed = Math.min(firstUsed, index);
+        if (counts[index] >= FIRST_ATTEMPT && !memory.hasTouchedAll(index)) {
+            // It has given its pages back.
+            counts[index] = 0;
+        }
         if (counts[index] < LAST_ATTEMPT) {
             int count = ++counts[index];
-            if (count >= FIRST_ATTEMPT && Integer.bitCount(count) == 1 && PageMemory.collapse(hugePages(index))) {
+            if (count >= FIRST_ATTEMPT && Integer.bitCount(count) == 1 && collapse(index)) {
                 counts[index] = LAST_ATTEMPT;
             }
         }
     }
 
-    private MemorySegment hugePages(int index) {
-        MemorySegment all = memory.all();
-        MemorySegment entry = memory.entry(processor, index);
-        long start = Math.max(0, (entry.address() & -HUGE_PAGE_BYTES) - all.address());
-        long end = ((entry.address() + entry.byteSize() + HUGE_PAGE_BYTES - 1) & -HUGE_PAGE_BYTES) - all.address();
-        return all.asSlice(start, Math.min(end, all.byteSize()) - start);
+    /** Returns false if the kernel refuses, as it does while a transfer of a neighbour has pinned a page. */
+    private boolean collapse(int index) {
+        MemorySegment used = memory.entries(firstUsed, RingQueue.ENTRIES);
+        MemorySegment entry = memory.entry(index);
+        long bytes = entry.byteSize();
+        long start = Math.max(0, (entry.address() & -HUGE_PAGE_BYTES) - used.address());
+        long end = Math.min(
+                ((entry.address() + bytes + HUGE_PAGE_BYTES - 1) & -HUGE_PAGE_BYTES) - used.address(), used.byteSize());
+        // Also after a refusal: it may have come at the second page.
+        for (long neighbour = start / bytes; neighbour * bytes < end; neighbour++) {
+            memory.touchedAll(firstUsed + (int) neighbour);
+        }
+        return PageMemory.collapse(used.asSlice(start, end - start));
     }
 }

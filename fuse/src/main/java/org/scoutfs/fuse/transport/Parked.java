@@ -69,6 +69,8 @@ public final class Parked implements CallerThread.Place {
     public void leaveReader() {
         if (queue < 0) {
             copy = exchange.request().copy();
+        } else {
+            ((RingEntry) exchange.port()).shrink();
         }
     }
 

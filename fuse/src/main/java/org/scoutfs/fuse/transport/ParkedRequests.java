@@ -14,6 +14,7 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.caller.CallerState;
+import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.Platform;
 
@@ -34,6 +35,9 @@ import org.scoutfs.libc.Platform;
 public final class ParkedRequests {
     /** Of the entries of one queue. */
     public static final int MAX_OF_QUEUE = RingQueue.ENTRIES / 4 * 3;
+
+    /** Of the requests in all queues together, which keep their bytes in their entries. */
+    static final long MAX_QUEUED_BYTES = 1L << 30;
 
     /** Of those that are copied. */
     static final int MAX_COPIED = 16_384;
@@ -80,6 +84,9 @@ public final class ParkedRequests {
 
     @GuardedBy("lock")
     private long copiedBytes;
+
+    @GuardedBy("lock")
+    private long queuedBytes;
 
     @GuardedBy("lock")
     private int fills;
@@ -183,6 +190,10 @@ public final class ParkedRequests {
             reason = MAX_OF_QUEUE + " requests from processor " + parked.queue
                     + " wait for offline data or file locks; the other entries of its queue are for requests that do"
                     + " not wait";
+        } else if (parked.queue >= 0
+                && parked.bytes > Wire.PAGE_BYTES
+                && queuedBytes + parked.bytes > MAX_QUEUED_BYTES) {
+            reason = "writes with " + queuedBytes + " bytes wait for offline data or for space";
         } else if (parked.queue < 0 && (copied >= MAX_COPIED || copiedBytes + parked.bytes > MAX_COPIED_BYTES)) {
             reason = copied + " requests with " + copiedBytes + " bytes wait for offline data or file locks";
         } else if (parked.fill && fills >= mostFills) {
@@ -203,6 +214,7 @@ public final class ParkedRequests {
     private void count(Parked parked, int by) {
         if (parked.queue >= 0) {
             ofQueue.merge(parked.queue, by, Integer::sum);
+            queuedBytes += by * (long) parked.bytes;
         } else {
             copied += by;
             copiedBytes += by * (long) parked.bytes;

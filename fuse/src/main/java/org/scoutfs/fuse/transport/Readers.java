@@ -11,6 +11,7 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.host.HostThreads;
 
 /**
  * All readers of one mount: of the device alone, or over io_uring one pool for each processor's queue and one reader of
@@ -26,11 +27,14 @@ public final class Readers implements ReaderList {
     private final List<RingQueue> queues = new ArrayList<>();
     private final @Nullable Courtesy courtesy;
     private final @Nullable RingAnchor anchor;
+    private final RingBudget budget;
+    private final HostThreads threads;
 
     /**
      * @param wanted readers that serve when nobody waits, 0: by number of processors
      * @param limit with those that stand in for waiting ones
      * @param ringMemory for requests over io_uring; null if they come over the device
+     * @param keptBytes limit of what all queues keep of {@code ringMemory}
      * @param slots null if the mount ends with this process; else {@code ringMemory} is in the ledger, too
      */
     public Readers(
@@ -42,11 +46,15 @@ public final class Readers implements ReaderList {
             int limit,
             int maxWriteBytes,
             @Nullable RingMemory ringMemory,
+            long keptBytes,
             @Nullable RequestSlots slots,
             Host host,
             Counters counters)
             throws IOException {
         HostClock clock = host.clock();
+        threads = host.threads();
+        budget = new RingBudget(keptBytes, device, clock);
+        counters.gauge("fuse_ring_bytes", budget::usedBytes);
         boolean rings = ringMemory != null;
         anchor = rings && slots != null ? new RingAnchor() : null;
         AtomicInteger indexes = new AtomicInteger();
@@ -61,7 +69,7 @@ public final class Readers implements ReaderList {
                 limit,
                 true,
                 clock,
-                host.threads(),
+                threads,
                 counters));
         pools.add(new ReaderPool(
                 "fuse-parked",
@@ -76,15 +84,14 @@ public final class Readers implements ReaderList {
                 // one that has offered entries of a queue has to stay
                 !rings,
                 clock,
-                host.threads(),
+                threads,
                 counters));
         int queueCount = ringMemory == null ? 0 : RingSupport.queues();
         courtesy = queueCount > 1 ? Courtesy.make(host, counters) : null;
         for (int q = 0; q < queueCount; q++) {
             RingQueue queue = new RingQueue(
                     device.fd(),
-                    q,
-                    Objects.requireNonNull(ringMemory),
+                    budget.addQueue(Objects.requireNonNull(ringMemory)),
                     courtesy == null ? null : courtesy.turn(),
                     anchor);
             queues.add(queue);
@@ -97,7 +104,7 @@ public final class Readers implements ReaderList {
                     Math.min(limit, RingQueue.ENTRIES + 1),
                     false,
                     clock,
-                    host.threads(),
+                    threads,
                     counters));
         }
     }
@@ -109,6 +116,9 @@ public final class Readers implements ReaderList {
 
     /** @throws IOException if a queue cannot be served */
     public void start() throws IOException {
+        if (!queues.isEmpty()) {
+            budget.start(threads);
+        }
         for (ReaderPool pool : pools) {
             pool.start();
         }
@@ -121,6 +131,7 @@ public final class Readers implements ReaderList {
 
     public void awaitAllGone() {
         pools.forEach(ReaderPool::awaitAllGone);
+        budget.close();
         queues.forEach(RingQueue::close);
         if (courtesy != null) {
             courtesy.close();

@@ -6,12 +6,14 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.fuse.caller.ProcessFiles;
+import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
 import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.fuse.protocol.Wire.OutHeader;
+import org.scoutfs.fuse.protocol.Wire.ReadIn;
 
 /**
  * One entry of a {@link RingQueue}: the memory of one request and its reply.
@@ -87,7 +89,7 @@ public final class RingEntry implements Port {
             progress.taken();
         }
         int length = memory.get(JAVA_INT, InHeader.LEN);
-        int fixed = length - InHeader.SIZE - memory.get(JAVA_INT, PAYLOAD_BYTES);
+        int fixed = length - InHeader.SIZE - payloadBytes();
         if (fixed < 0 || fixed > MAX_ARGUMENTS) {
             // Cannot be put together; not of the length that its header says.
             fixed = 0;
@@ -98,6 +100,16 @@ public final class RingEntry implements Port {
         MemorySegment.copy(memory, ARGUMENTS, memory, start + InHeader.SIZE, fixed);
         request.startsAt(start);
         return length;
+    }
+
+    /** Returns the length of the names and data of the request, until it is answered. */
+    int payloadBytes() {
+        return memory.get(JAVA_INT, PAYLOAD_BYTES);
+    }
+
+    /** Gives back what earlier requests have touched: this one may wait for days. */
+    void shrink() {
+        queue.memory().shrink(this);
     }
 
     /** Of the request that was received, before anything of it is checked. */
@@ -117,6 +129,10 @@ public final class RingEntry implements Port {
 
     @Override
     public int send(int error, int bodyLength) {
+        // A READ that fails may have filled its room all the same.
+        boolean failedRead = error != 0 && request.opcode() == Opcode.READ;
+        int room = (int) reply.body().byteSize();
+        queue.memory().touched(this, failedRead ? Math.min(fixedArgument(ReadIn.BYTES), room) : bodyLength);
         memory.set(JAVA_INT, OutHeader.LEN, OutHeader.SIZE + bodyLength);
         memory.set(JAVA_INT, OutHeader.ERROR, error);
         memory.set(JAVA_LONG, OutHeader.UNIQUE, request.unique());

@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,6 +55,7 @@ public final class RingQueue implements AutoCloseable {
     private final RingEntry[] entries = new RingEntry[ENTRIES];
     private final Courtesy.@Nullable Turn turn;
     private final @Nullable RingAnchor anchor;
+    private final QueueMemory memory;
     private final LargeRequests large;
 
     /** Entries whose reply is not noted as delivered yet, the oldest first; under the monitor of the ring. */
@@ -68,19 +70,18 @@ public final class RingQueue implements AutoCloseable {
     private volatile @Nullable IoUring ring;
 
     /**
-     * @param processor of which the queue is
-     * @param memory of all queues
      * @param turn of its readers, null where there is no courtesy
      * @param anchor null if the mount ends with this process
      */
-    RingQueue(int fd, int processor, RingMemory memory, Courtesy.@Nullable Turn turn, @Nullable RingAnchor anchor) {
+    RingQueue(int fd, QueueMemory memory, Courtesy.@Nullable Turn turn, @Nullable RingAnchor anchor) {
         this.anchor = anchor;
         this.fd = fd;
-        this.processor = processor;
+        this.processor = memory.processor();
+        this.memory = memory;
         this.turn = turn;
-        this.large = new LargeRequests(processor, memory);
+        this.large = new LargeRequests(memory);
         for (int i = 0; i < ENTRIES; i++) {
-            entries[i] = new RingEntry(this, i, memory.entry(processor, i), anchor != null);
+            entries[i] = new RingEntry(this, i, memory.entry(i), anchor != null);
         }
     }
 
@@ -104,6 +105,7 @@ public final class RingQueue implements AutoCloseable {
         if (inherited < 0) {
             return inherited;
         }
+        keepOnlyInherited(unused);
         synchronized (made) {
             for (RingEntry entry : unused) {
                 long at = (long) IOVECS_BYTES * entry.index();
@@ -113,6 +115,7 @@ public final class RingQueue implements AutoCloseable {
                 sqe.set(JAVA_LONG, SQE_ADDR, vectors.address() + at);
                 sqe.set(JAVA_INT, SQE_LEN, 2);
                 made.prepare(true);
+                memory.offered(entry.index());
             }
         }
         int result = made.submit();
@@ -151,6 +154,20 @@ public final class RingQueue implements AutoCloseable {
         return result;
     }
 
+    /** Gives back what a predecessor has used of these entries, and the pages that {@link #inherit} has looked at. */
+    private void keepOnlyInherited(List<RingEntry> unused) {
+        BitSet free = new BitSet();
+        unused.forEach(entry -> free.set(entry.index()));
+        for (int from = 0; from <= ENTRIES; ) {
+            int inherited = free.nextClearBit(from);
+            memory.discard(from, inherited);
+            if (inherited < ENTRIES) {
+                memory.touchedAll(inherited);
+            }
+            from = inherited + 1;
+        }
+    }
+
     private void fill(MemorySegment sqe, int command, RingEntry entry) {
         sqe.fill((byte) 0);
         sqe.set(JAVA_BYTE, 0, (byte) URING_CMD);
@@ -181,6 +198,7 @@ public final class RingQueue implements AutoCloseable {
             sqe.set(JAVA_LONG, SQE_COMMIT_ID, commitId);
             entry.commits(made.next());
             made.prepare(waited);
+            memory.offered(entry.index());
         }
     }
 
@@ -222,6 +240,10 @@ public final class RingQueue implements AutoCloseable {
 
     int processor() {
         return processor;
+    }
+
+    QueueMemory memory() {
+        return memory;
     }
 
     RingEntry entry(int index) {
@@ -275,6 +297,7 @@ public final class RingQueue implements AutoCloseable {
             exchange = entry.exchange();
             int length = entry.received();
             unbound = queue.large.received(entry, unbound);
+            queue.memory.received(entry);
             return length;
         }
 

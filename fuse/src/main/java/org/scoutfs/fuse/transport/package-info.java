@@ -16,10 +16,13 @@
  * ends early if the caller is killed or interrupted ({@link org.scoutfs.fuse.transport.Interrupts}), or is to ask again
  * ({@link org.scoutfs.fuse.transport.Waits}).
  *
- * <p><b>Offline data.</b> A READ, WRITE or SETATTR that meets offline contents leaves its reader and waits in
- * {@link org.scoutfs.fuse.transport.ParkedRequests}, for days perhaps. It has changed nothing and holds nothing here;
- * in the kernel it may hold folios of the file (a READ for a page), which page invalidation leaves out, or the file's
- * mutex (WRITE, SETATTR). When its wait is over it is executed again from its beginning.
+ * <p><b>Offline data.</b> A READ, WRITE, SETATTR or OPEN that meets offline contents, or a write that waits for space,
+ * leaves its reader and waits in {@link org.scoutfs.fuse.transport.ParkedRequests}, for days perhaps. It has changed
+ * nothing and holds nothing here; in the kernel it may hold folios of the file (a READ for a page), which page
+ * invalidation leaves out, or the file's mutex (WRITE, SETATTR). When its wait is over it is executed again from its
+ * beginning.
+ *
+ * <p><b>Memory.</b> The entries of all queues share one limit: {@link org.scoutfs.fuse.transport.RingBudget}.
  *
  * <p><b>Locks</b>, each held for memory accesses only and taken alone: {@code ParkedRequests}, {@code ReaderPool},
  * {@code RingQueue}, {@code Waits}.

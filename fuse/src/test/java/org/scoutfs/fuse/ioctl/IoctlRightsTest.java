@@ -97,10 +97,10 @@ class IoctlRightsTest {
     @EnumSource
     void bulkOrderNeedsWhatTheTableSays(BulkOrder order) throws Exception {
         String way = switch (order) {
-            case STAGE_FILES, WAITING_PROGRAMS, OFFLINE_SIBLINGS -> "inode numbers";
+            case STAGE_FILES, WAITING_PROGRAMS, OFFLINE_SIBLINGS, READ_TIMES -> "inode numbers";
             case GET_TREE_ATTRIBUTES, SET_TREE_ATTRIBUTES -> "names";
             case QUOTA_REPORT -> "quota owner";
-            case WRITE, VERIFY, SURVEY, READ, REMOVE -> "names";
+            case WRITE, VERIFY, SURVEY, READ, REMOVE, SYNC -> "names";
             case READ_FILES, RECORD_FILES, FILE_FACTS, CHANGE_ATTRIBUTES, REFRESH_INDEXES, RELEASE_FILES ->
                 "inode numbers";
             case USER_FACTS, REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> "users";

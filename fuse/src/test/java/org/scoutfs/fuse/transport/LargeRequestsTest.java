@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.fuse.protocol.Wire.ReadIn;
+import org.scoutfs.host.Host;
 import org.scoutfs.testing.Needs;
 
 class LargeRequestsTest {
@@ -22,8 +23,9 @@ class LargeRequestsTest {
     private static final int ARGUMENTS = 128;
 
     private final RingMemory memory = RingMemory.reserve(1, MIB);
-    private final RingQueue queue = new RingQueue(-1, 0, memory, null, null);
-    private final LargeRequests large = new LargeRequests(0, memory);
+    private final RingQueue queue =
+            new RingQueue(-1, new RingBudget(0, FuseDevice.of(-1), Host.system().clock()).addQueue(memory), null, null);
+    private final LargeRequests large = new LargeRequests(queue.memory());
     private boolean unbound;
 
     @Test

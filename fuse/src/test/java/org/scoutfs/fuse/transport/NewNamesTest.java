@@ -13,6 +13,7 @@ import org.scoutfs.fuse.protocol.Wire.CreateIn;
 import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.fuse.protocol.Wire.MkdirIn;
 import org.scoutfs.fuse.protocol.Wire.MknodIn;
+import org.scoutfs.host.Host;
 
 /** Requests that make names of every length for a member of the directory's group, as they come over each transport. */
 class NewNamesTest {
@@ -31,7 +32,9 @@ class NewNamesTest {
 
     private final MemorySource device = new MemorySource(MAX_WRITE);
     private final RingMemory memory = RingMemory.reserve(1, MAX_WRITE);
-    private final RingEntry entry = new RingQueue(-1, 0, memory, null, null).entry(0);
+    private final RingEntry entry = new RingQueue(
+                    -1, new RingBudget(0, FuseDevice.of(-1), Host.system().clock()).addQueue(memory), null, null)
+            .entry(0);
 
     @Test
     void nameAndGroupArrive() throws Exception {

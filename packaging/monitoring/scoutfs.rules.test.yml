@@ -80,6 +80,52 @@ tests:
               summary: "Volume 1: less than 5 % of the data device is free (4%)"
               description: "Delete files, release archived ones, or enlarge the data device and run 'scoutfs resize-devices'."
 
+  - name: a full data device is normal while an agent makes room
+    interval: 1m
+    input_series:
+      - series: 'scoutfs_data_free_bytes{fsid="1", instance="a:1"}'
+        values: 1x30
+      - series: 'scoutfs_data_size_bytes{fsid="1", instance="a:1"}'
+        values: 100x30
+      - series: 'scoutfs_data_room_offered{fsid="1", instance="a:1"}'
+        values: 1x20 0x10
+      - series: 'scoutfs_data_no_room{fsid="1", instance="a:1"}'
+        values: 0x20 1x10
+    alert_rule_test:
+      - alertname: ScoutfsDataLow
+        eval_time: 20m
+      - alertname: ScoutfsNoRoom
+        eval_time: 20m
+      - alertname: ScoutfsNoRoom
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: critical, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: programs need space, and the archive cannot make room"
+              description: "Remove the cause, delete files, or enlarge the data device and run 'scoutfs resize-devices'."
+
+  - name: a store that has missed a restore has one alert
+    interval: 1m
+    input_series:
+      - series: 'scoutfs_archive_trouble{store="/tape", trouble="unadopted", instance="a:1"}'
+        values: 1x20
+      - series: 'scoutfs_archive_agent_up{store="/tape", instance="a:1"}'
+        values: 0x20
+      - series: 'scoutfs_archive_store_up{store="/tape", instance="a:1"}'
+        values: 0x20
+    alert_rule_test:
+      - alertname: ScoutfsArchiveStopped
+        eval_time: 20m
+      - alertname: ScoutfsArchiveStoreDown
+        eval_time: 20m
+      - alertname: ScoutfsArchiveStoreUnadopted
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /tape}
+            exp_annotations:
+              summary: "/tape: the store has missed a restore, and gets no copies"
+              description: "Run 'scoutfs archive adopt', and start the agents anew."
+
   - name: what an administrator has to know within 15 s, with looks every few seconds
     interval: 5s
     input_series:

@@ -125,7 +125,7 @@ groups:
           description: "Delete files, or enlarge the metadata device and run 'scoutfs resize-devices'."
 
       - alert: ScoutfsDataLow
-        expr: min by (fsid) (scoutfs_data_free_bytes / scoutfs_data_size_bytes) < 0.05
+        expr: min by (fsid) (scoutfs_data_free_bytes / scoutfs_data_size_bytes) < 0.05 unless max by (fsid) (scoutfs_data_room_offered) == 1
         for: 10m
         labels:
           severity: warning
@@ -140,6 +140,14 @@ groups:
         annotations:
           summary: "Volume {{ $labels.fsid }}: the data device is full: programs cannot write"
           description: "Delete files, release archived ones, or enlarge the data device and run 'scoutfs resize-devices'."
+
+      - alert: ScoutfsNoRoom
+        expr: max by (fsid) (scoutfs_data_no_room) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: programs need space, and the archive cannot make room"
+          description: "Remove the cause, delete files, or enlarge the data device and run 'scoutfs resize-devices'."
 
       # Mounts that left in good order are missing as well: one host less can die.
       - alert: ScoutfsMemberMissing
@@ -241,7 +249,7 @@ groups:
 
       # Of a store that several hosts look at, one that cannot is no sign.
       - alert: ScoutfsArchiveStopped
-        expr: max by (store) (scoutfs_archive_agent_up) == 0
+        expr: max by (store) (scoutfs_archive_agent_up) == 0 unless on (store) scoutfs_archive_trouble{trouble="unadopted"} == 1
         for: 4s
         labels:
           severity: warning
@@ -250,7 +258,7 @@ groups:
           description: "Start it: systemctl restart 'scoutfs-archive@*'; its log says why it has ended."
 
       - alert: ScoutfsArchiveStoreDown
-        expr: scoutfs_archive_store_up == 0
+        expr: scoutfs_archive_store_up == 0 unless on (store) scoutfs_archive_trouble{trouble="unadopted"} == 1
         for: 10m
         labels:
           severity: warning
@@ -267,6 +275,14 @@ groups:
         annotations:
           summary: "{{ $labels.store }}: the agent cannot use this archive store"
           description: "Enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the agent tries again every ten seconds."
+
+      - alert: ScoutfsArchiveStoreUnadopted
+        expr: max by (store) (scoutfs_archive_trouble{trouble="unadopted"}) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: the store has missed a restore, and gets no copies"
+          description: "Run 'scoutfs archive adopt', and start the agents anew."
 
       - alert: ScoutfsArchiveStoreExposed
         expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1

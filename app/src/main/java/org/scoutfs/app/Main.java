@@ -44,6 +44,9 @@ public final class Main implements Runnable {
 
     /** A successful command just returns: {@code System.exit} would first load the whole logging library (100 ms). */
     public static void main(String[] args) {
+        if (args.length > 0 && args[0].equals("archive")) {
+            HeapWatch.start();
+        }
         String[] words = ProcessText.arguments(args);
         CommandLine line = commandLineFor(words);
         int exitCode = EmptyWords.execute(line, words);
@@ -68,9 +71,10 @@ public final class Main implements Runnable {
     private static CommandLine build(CommandTable... commands) {
         CommandLine line = Parsers.of(
                 new Main(), Arrays.stream(commands).map(CommandTable::type).toArray(Class<?>[]::new));
-        line.getSubcommands()
-                .values()
-                .forEach(command -> command.getCommandSpec().usageMessage().exitCodeListHeading("%nExit codes:%n"));
+        line.getSubcommands().values().stream()
+                .map(command -> command.getCommandSpec().usageMessage())
+                .filter(usage -> !usage.exitCodeList().isEmpty())
+                .forEach(usage -> usage.exitCodeListHeading("%nExit codes:%n"));
         line.setOut(writer(FileDescriptor.out));
         line.setErr(writer(FileDescriptor.err));
         line.registerConverter(long.class, new ByteSizes.NumberConverter());

@@ -19,6 +19,8 @@ import org.scoutfs.testing.Needs;
 /** The demonstration from start to end with a small tree. */
 class DemoIT {
     private static final String[] ARCHIVED_RELEASED_RECALLED = {
+        "pour     24.00 MiB went into a data device of 16.00 MiB",
+        "compare  all 12 files were read back with every byte",
         "archive  the agent has copied",
         "release  0 blocks on disk, 2048 offline",
         "every byte: 2048 blocks on disk, 0 offline"

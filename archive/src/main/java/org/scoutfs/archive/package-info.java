@@ -19,12 +19,14 @@
  * rules     which rule a file has
  * stores    the stores of a volume together: settings, health, reading a copy
  * record    what the volume notes of each store
+ * space     who lacks room on the data device
  * ask       questions of users to the agent
  * report    logs, counts and troubles
  * volume    files by inode number
  * catalog   names and attributes at many moments
  * store     the objects and control data of one store
  * storage   directories, and buckets in storage.s3
+ * transfer  how many transfers are in flight, their memory and their rate
  * </pre>
  *
  * <p>A package imports only from those below it. The packages in {@link org.scoutfs.archive.tape} stand above all of
@@ -40,7 +42,8 @@
  *   <li>A position or a state counts only for a volume that has the store's token. Any other begins a new history, and
  *       the states before stay. States are ordered by number, not by time.
  *   <li>A file is released only at the version of its records, after each copy was found durable, sound and equal to
- *       it. What an offline block holds does not change until it is staged.
+ *       it. For a copy in a bucket, staging within the last hour counts as finding it sound, and by a setting so does
+ *       the server's checksum. What an offline block holds does not change until it is staged.
  *   <li>A copy counts only if its store is active or retiring, and it is not known to be damaged. A file needs a copy
  *       in each store of its rule, also in one that cannot be opened now.
  *   <li>Prune removes nothing that a file or a kept state names, except that a full store may give up the copies of
@@ -51,7 +54,8 @@
  *       cold, damaged, unreadable or rejected. It is counted and named, and the others go on. Any other
  *       {@code IOException} means that the store is down: nothing counts as missing, and programs go on waiting.
  *   <li>A store that hangs holds up only the files that need it.
- *   <li>Staging leaves a reserve of the data device to writers.
+ *   <li>Staging leaves a reserve of the data device to writers. If these wait for space, they leave one to recalls
+ *       instead. No demand for space overrides a pin, a rule or the check of a copy.
  *   <li>A file that a store lacks because of a rule has a mark that says so, before the position is behind it. An entry
  *       of an index is a candidate: nothing is released or staged by it before the file's attributes confirm it.
  * </ol>

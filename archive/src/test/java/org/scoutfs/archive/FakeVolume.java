@@ -19,6 +19,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -393,6 +394,18 @@ public final class FakeVolume implements Volume {
                 block = inode.offline.nextSetBit(end);
             }
             return found;
+        }
+
+        @Override
+        public List<Range> online(long from, long to) {
+            List<Range> found = new ArrayList<>();
+            long at = from;
+            for (Range offline : offline(from, to)) {
+                found.add(new Range(at, offline.from()));
+                at = offline.to();
+            }
+            found.add(new Range(at, to));
+            return found.stream().filter(range -> range.from() < range.to()).toList();
         }
 
         @Override

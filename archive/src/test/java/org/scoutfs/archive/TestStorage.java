@@ -4,18 +4,21 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.transfer.StoreLinks;
 
 /** A directory that can act as a bucket with a cold class, refuse large objects, and fail at single ones. */
 public final class TestStorage {
@@ -40,7 +43,21 @@ public final class TestStorage {
     public volatile long maxBytes = Long.MAX_VALUE;
     public volatile boolean durable = true;
 
+    /** Is called before each read and each write of contents. */
+    public volatile Delay delay = _ -> {};
+
+    /** Makes it a bucket whose contents were all written at this Unix time; 0 leaves it a directory. */
+    public volatile long writtenSeconds;
+
+    public final AtomicLong readBytes = new AtomicLong();
+
     private final DirectoryStorage directory;
+
+    /** Lets a request take time. */
+    @FunctionalInterface
+    public interface Delay {
+        void of(long bytes) throws InterruptedException;
+    }
 
     public TestStorage(Path root) {
         this.directory = new DirectoryStorage(root, 1);
@@ -55,10 +72,17 @@ public final class TestStorage {
     }
 
     public ArchiveStore open() throws IOException {
-        return ArchiveStore.open(storage, 1);
+        return open(StoreLinks.serial());
+    }
+
+    public ArchiveStore open(StoreLinks links) throws IOException {
+        return ArchiveStore.open(storage, _ -> storage, 1, links);
     }
 
     private Object call(Method method, Object[] arguments) throws Exception {
+        if (writtenSeconds != 0 && method.getName().equals("isRemote")) {
+            return true;
+        }
         if (arguments == null
                 || !(arguments[0] instanceof String name)
                 || ObjectStorage.CONTENTS.stream().noneMatch(name::startsWith)) {
@@ -73,6 +97,8 @@ public final class TestStorage {
                     throw new IOException("Input/output error");
                 }
                 reads.add(name);
+                readBytes.addAndGet(((ByteBuffer) arguments[2]).remaining());
+                delay.of(((ByteBuffer) arguments[2]).remaining());
             }
             case "orderRestore" -> ordered.add(name);
             case "makeDurable" -> {
@@ -84,6 +110,7 @@ public final class TestStorage {
                 if ((long) arguments[1] > maxBytes) {
                     throw new IOException("No space left on device");
                 }
+                delay.of(0);
                 return withChecksum(name, directory.create(name, 0));
             }
             case "info" -> {
@@ -92,7 +119,11 @@ public final class TestStorage {
                 return info == null
                         ? null
                         : new ObjectStorage.Info(
-                                name, info.bytes(), info.modifiedSeconds(), cold.test(name), checksum(name));
+                                name,
+                                info.bytes(),
+                                writtenSeconds == 0 ? info.modifiedSeconds() : writtenSeconds,
+                                cold.test(name),
+                                checksum(name));
             }
             default -> {}
         }

@@ -19,7 +19,7 @@ final class PolicyOptions {
             names = "--high-water",
             paramLabel = "PERCENT",
             description =
-                    "Release files when the data device is this full, first those that were changed or staged longest"
+                    "Release files when the data device is this full, first those that were changed or read longest"
                             + " ago.")
     private @Nullable Long highWater;
 
@@ -33,7 +33,8 @@ final class PolicyOptions {
             names = "--keep",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --high-water, keep files that were archived or staged within this time. Default: 10m.")
+            description = "With --high-water, keep files that were archived or staged within this time. Default: 10m,"
+                    + " but none while programs wait for space.")
     private @Nullable Long keep;
 
     @Option(
@@ -44,6 +45,14 @@ final class PolicyOptions {
                     + " a file that keeps changing is copied after six times its wait. Default: 10s.")
     private @Nullable Long settle;
 
+    @Option(
+            names = "--space-wait",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "With --high-water, let programs wait for space while the agent makes room, and fail when it"
+                    + " could make none for this time. 0 turns waiting off. Default: 1m.")
+    private @Nullable Long spaceWait;
+
     /** Returns those that the user has given. */
     Map<Setting, Long> given() {
         Map<Setting, Long> given = new EnumMap<>(Setting.class);
@@ -52,6 +61,7 @@ final class PolicyOptions {
         put(given, Setting.LOW_WATER, lowWater);
         put(given, Setting.KEEP, keep);
         put(given, Setting.SETTLE, settle);
+        put(given, Setting.SPACE_WAIT, spaceWait);
         return given;
     }
 

@@ -345,7 +345,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
             if (!opened.missing().isEmpty()) {
-                remark("when the missing stores are back, 'scoutfs archive adopt' gives them to the new volume");
+                remark("the missing stores may have newer files; when they are back, 'scoutfs archive adopt' gives"
+                        + " them to the new volume, and says how to get those");
             }
         }
         step = Step.DONE;

@@ -5,8 +5,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.Rules;
@@ -15,7 +13,7 @@ import org.scoutfs.archive.rules.RulesPreview.Effect;
 import org.scoutfs.archive.rules.RulesPreview.Tally;
 import org.scoutfs.cli.progress.Progress;
 import org.scoutfs.cli.progress.ProgressOption;
-import org.scoutfs.cli.system.Signals;
+import org.scoutfs.cli.system.StopSignals;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -23,17 +21,11 @@ import org.scoutfs.libc.ShownText;
 
 /** Runs a {@link RulesPreview} for {@code rules --dry-run}, and prints its result. A signal ends it after a batch. */
 final class RulesDryRun {
-    private static final int INTERRUPTED = 130;
-    private static final int TERMINATED = 143;
-
-    /** After a signal, the process waits so long for a mount that does not answer. */
-    private static final int TIMEOUT_SECONDS = 10;
-
     private final RulesPreview preview;
     private final Rules rules;
     private final PrintWriter out;
     private final PrintWriter err;
-    private volatile int signalled;
+    private final StopSignals signals = new StopSignals();
 
     RulesDryRun(RulesPreview preview, Rules rules, PrintWriter out, PrintWriter err) {
         this.preview = preview;
@@ -44,11 +36,10 @@ final class RulesDryRun {
 
     /** Returns the exit code. */
     int run(ProgressOption progressOption) throws FsException, IOException {
-        Signals.on("INT", () -> stop(INTERRUPTED));
-        Signals.on("TERM", () -> stop(TERMINATED));
+        signals.install();
         boolean complete = false;
         try (Progress progress = progressOption.start(err, "rules", Progress.Unit.FILES, 0, false)) {
-            while (!complete && signalled == 0) {
+            while (!complete && !signals.hasCome()) {
                 int files = preview.step();
                 progress.add(files);
                 complete = files == 0;
@@ -63,7 +54,7 @@ final class RulesDryRun {
         }
         if (!complete) {
             err.println("rules: ended by a signal; the numbers are of the files that were read so far");
-            return signalled;
+            return signals.exitCode();
         }
         for (int i = 0; i < rules.all().size(); i++) {
             if (preview.of(i).files() == 0) {
@@ -71,15 +62,6 @@ final class RulesDryRun {
             }
         }
         return 0;
-    }
-
-    private void stop(int code) {
-        if (signalled != 0) {
-            Runtime.getRuntime().halt(code);
-        }
-        signalled = code;
-        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .execute(() -> Runtime.getRuntime().halt(code));
     }
 
     private void printRules() {

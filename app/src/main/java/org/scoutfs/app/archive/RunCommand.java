@@ -84,18 +84,17 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     @Option(
             names = "--copies",
             paramLabel = "N",
-            defaultValue = "4",
-            description = "Copy so many files into each store at the same time, with 4 MiB of memory for each. Default:"
-                    + " ${DEFAULT-VALUE}.")
+            defaultValue = "32",
+            description = "Copy at most so many files into each store at the same time. The agent finds out how many"
+                    + " help. Default: ${DEFAULT-VALUE}.")
     private int copies;
 
     @Option(
             names = "--stages",
             paramLabel = "N",
-            defaultValue = "8",
-            description =
-                    "Stage so many files from each store at the same time, with 4 MiB of memory for each. Default:"
-                            + " ${DEFAULT-VALUE}.")
+            defaultValue = "64",
+            description = "Stage at most so many files from each store for programs at the same time, and half as many"
+                    + " for requests. The agent finds out how many help. Default: ${DEFAULT-VALUE}.")
     private int stages;
 
     @Option(

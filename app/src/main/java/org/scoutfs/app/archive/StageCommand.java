@@ -97,6 +97,7 @@ public final class StageCommand extends FilesCommand {
             try {
                 if (Ownership.isOwner(volume, store)) {
                     store.uses().saveOfCommand();
+                    store.staged().times().saveOfCommand();
                 }
             } catch (IOException e) {
                 log.problem("the staged files may be released again soon, since " + store.location()

@@ -2,11 +2,16 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
 import org.scoutfs.archive.history.ExpiredSum;
+import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.Outcome;
@@ -15,8 +20,10 @@ import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
+import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Marks;
 import org.scoutfs.format.OfflineVersion;
@@ -25,7 +32,13 @@ import org.scoutfs.libc.NameText;
 
 /** The files of a {@link RestorePlan}, with their contents from the stores. One thread. */
 final class StateFiles implements EarlierFiles {
+    /** Contents are read ahead among so many names of a directory. */
+    private static final int WINDOW = 4096;
+
     private final RestorePlan plan;
+
+    /** Null while no file of a directory is being restored. */
+    private @Nullable ContentsAhead ahead;
 
     StateFiles(RestorePlan plan) {
         this.plan = plan;
@@ -66,7 +79,40 @@ final class StateFiles implements EarlierFiles {
 
     @Override
     public void names(long directory, Names names) throws FsException, IOException {
-        plan.lookup().entries(directory, entry -> names.name(entry.name(), plan.ino(directory, entry)));
+        List<Entry> files = new ArrayList<>();
+        plan.lookup().entries(directory, entry -> {
+            if (entry.type() == DirentType.DIRECTORY.code()) {
+                return names(directory, files, names) && names.name(entry.name(), plan.ino(directory, entry));
+            }
+            files.add(entry);
+            return files.size() < WINDOW || names(directory, files, names);
+        });
+        boolean _ = names(directory, files, names);
+    }
+
+    /** Passes on some names that are no directories, empties their list, and returns whether to go on. */
+    private boolean names(long directory, List<Entry> files, Names names) throws FsException, IOException {
+        SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
+        try {
+            for (Entry entry : files) {
+                long ino = plan.ino(directory, entry);
+                Optional.ofNullable(plan.file(ino)).ifPresent(file -> chosen.put(ino, file));
+            }
+        } catch (FsException | IOException e) {
+            // That file fails in its turn, and the others go on.
+        }
+        try (ContentsAhead contents = new ContentsAhead(plan.stores(), chosen)) {
+            ahead = contents;
+            for (Entry entry : files) {
+                if (!names.name(entry.name(), plan.ino(directory, entry))) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            ahead = null;
+            files.clear();
+        }
     }
 
     @Override
@@ -83,7 +129,7 @@ final class StateFiles implements EarlierFiles {
                             ? chosen.outcome().text()
                             : "it was not archived yet in that state; try a later one");
         }
-        StoredBytes stored = new StoredBytes(plan.stores(), chosen);
+        StoredBytes stored = new StoredBytes(plan.stores(), chosen, ahead == null ? null : ahead.take(ino));
         return new Bytes() {
             @Override
             public long nextData(long offset) throws IOException {

@@ -1,10 +1,14 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.stream.Stream;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.TapeProblems;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
@@ -12,7 +16,9 @@ import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -41,9 +47,10 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "behind: changed files that were not looked at yet, at most 1000. to_try_again: files that settle, are"
-                    + " being copied, or have failed. Counts are since the start of the agent."
-                    + " waiter_N: the programs of this host that have waited longest. request_N: the users with stage"
-                    + " requests.",
+                + " being copied, or have failed. Counts are since the start of the agent. waiter_N: the programs of"
+                + " this host that have waited longest. request_N: the users with stage requests. The bytes on disk"
+                + " only, archived and offline, the rates of the last minute and backlog_seconds are those of the"
+                + " whole volume. sent_ and received_bytes_per_second of an agent are its traffic with the store.",
             "",
             "Example:",
             "  scoutfs archive status -p /mnt/volume "
@@ -59,18 +66,39 @@ public final class StatusCommand extends ListingCommand {
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, false)) {
             List<ArchiveStore> stores = opened.stores().all();
+            ArchiveFigures figures = figures(opened.volume(), opened.stores());
             for (ArchiveStore store : stores) {
                 if (store != stores.getFirst()) {
                     out.decoration("\n");
                 }
-                show(opened.volume(), store, opened.stores(), out);
+                show(opened.volume(), store, opened.stores(), figures, out);
             }
             opened.stores().requireAll();
         }
     }
 
-    private void show(Volume volume, ArchiveStore store, StoreSet stores, Output out) throws FsException, IOException {
+    private static ArchiveFigures figures(Volume volume, StoreSet stores) throws FsException {
+        List<StoreFacts> own = new ArrayList<>();
+        for (ArchiveStore store : stores.targets(volume)) {
+            try {
+                own.add(new StoreFacts(
+                        store.location(), ArchiveProgress.of(store, stores.clock()), ArchiveBacklog.of(volume, store)));
+            } catch (FsException | IOException e) {
+                // The other lines are of most use when something fails.
+                own.add(new StoreFacts(store.location(), null, null));
+            }
+        }
+        stores.missing().forEach(store -> own.add(new StoreFacts(store.place(), null, null)));
+        return new ArchiveFigures(DiskState.of(volume), own);
+    }
+
+    private void show(Volume volume, ArchiveStore store, StoreSet stores, ArchiveFigures figures, Output out)
+            throws FsException, IOException {
         NamedValues present = present(volume, target.mountPath(), store, stores.isRetiring(store));
+        figures.numbers().forEach(present::unsigned);
+        if (!figures.obstacle().isEmpty()) {
+            present.text("no_room", figures.obstacle());
+        }
         KnownStore known = stores.settings().store(store.id());
         if (known != null) {
             present.text("name", known.name()).text("state", known.state().word());
@@ -86,7 +114,7 @@ public final class StatusCommand extends ListingCommand {
         out.row(present);
         for (AgentStatuses.Status status : store.statuses().list()) {
             out.decoration("\n");
-            out.row(agent(status));
+            out.row(agent(status, stores.clock().wallTime().seconds()));
         }
     }
 
@@ -109,7 +137,9 @@ public final class StatusCommand extends ListingCommand {
                 .unsigned("to_try_again", position.left())
                 .unsigned("data_used_percent", volume.space().usedPercent());
         RecallStatus.add(volume, values);
-        if (!Ownership.isOwner(volume, store)) {
+        if (Ownership.awaitsAdoption(volume, store)) {
+            values.text("lent", Ownership.adoptionText(store));
+        } else if (!Ownership.isOwner(volume, store)) {
             values.text(
                     "lent",
                     FormerOwners.is(volume, store)
@@ -136,8 +166,9 @@ public final class StatusCommand extends ListingCommand {
     }
 
     /** What an agent wrote: lines of a name, a blank and a value. */
-    private static NamedValues agent(AgentStatuses.Status status) {
+    private static NamedValues agent(AgentStatuses.Status status, long nowSeconds) {
         NamedValues values = new NamedValues(NamedValues.Style.COLON).text("agent", status.agent());
+        Map<String, String> reported = status.values();
         for (String line : status.text().lines().toList()) {
             String[] words = line.split(" ", 2);
             String value = words.length == 2 ? words[1] : "";
@@ -145,7 +176,9 @@ public final class StatusCommand extends ListingCommand {
                 // 'scoutfs tape status' shows these
                 continue;
             }
-            if (value.matches("\\d{1,18}")) {
+            if (Rates.isOutdated(words[0], reported, nowSeconds)) {
+                values.unsigned(words[0], 0);
+            } else if (value.matches("\\d{1,18}")) {
                 values.unsigned(words[0], Long.parseLong(value));
             } else {
                 values.text(words[0], value);

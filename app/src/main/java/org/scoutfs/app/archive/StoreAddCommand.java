@@ -189,6 +189,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         requireFree(present, id, place);
         KnownStore before = present.store(id);
         long since = before != null && before.state() == KnownStore.State.ACTIVE ? before.sinceSeconds() : nowSeconds;
-        return present.with(new KnownStore(id, name, place, KnownStore.State.ACTIVE, false, 0, since));
+        return present.with(
+                new KnownStore(id, name, place, KnownStore.State.ACTIVE, false, 0, since, present.traffic(id)));
     }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "store",
         description = {
-            "Add, list, retire and give up the stores of a volume.",
+            "Add, list, limit, retire and give up the stores of a volume.",
             "The volume knows its stores, so other commands need no --store. Agents follow a change within seconds."
         },
         footer = {
@@ -17,10 +17,16 @@ import picocli.CommandLine.Command;
             "  scoutfs archive store list -p /mnt/volume",
             "  scoutfs archive store retire -p /mnt/volume cold"
         },
-        subcommands = {StoreAddCommand.class, StoreListCommand.class, StoreRetireCommand.class, StoreLoseCommand.class})
+        subcommands = {
+            StoreAddCommand.class,
+            StoreListCommand.class,
+            StoreSetCommand.class,
+            StoreRetireCommand.class,
+            StoreLoseCommand.class
+        })
 final class StoreCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: add, list, retire, lose");
+        throw mistake("name what to do: add, list, set, retire, lose");
     }
 }

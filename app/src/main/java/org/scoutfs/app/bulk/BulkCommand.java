@@ -7,9 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
@@ -18,7 +16,7 @@ import org.scoutfs.cli.output.Row;
 import org.scoutfs.cli.progress.Progress;
 import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.cli.progress.WaitLine;
-import org.scoutfs.cli.system.Signals;
+import org.scoutfs.cli.system.StopSignals;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -39,14 +37,6 @@ import picocli.CommandLine.Spec;
             "143:SIGTERM has ended it. The same command goes on from there."
         })
 abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>, Report {
-    /** As shells have it: 128 and the number of the signal. */
-    private static final int INTERRUPTED = 130;
-
-    private static final int TERMINATED = 143;
-
-    /** How long batches that are under way may take after a signal. */
-    private static final int TIMEOUT_SECONDS = 10;
-
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
     CommandSpec spec;
@@ -63,7 +53,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
 
     private final Set<Errno> kinds = EnumSet.noneOf(Errno.class);
     private long failures;
-    private volatile int signalled;
+    private final StopSignals signals = new StopSignals();
     private volatile boolean hopeless;
 
     @SuppressWarnings("NullAway.Init") // set before run
@@ -74,8 +64,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
 
     @Override
     public final Integer call() throws FsException, IOException, InterruptedException {
-        Signals.on("INT", () -> stop(INTERRUPTED));
-        Signals.on("TERM", () -> stop(TERMINATED));
+        signals.install();
         PrintWriter out = spec.commandLine().getOut();
         rows = json ? Output.json(out) : null;
         try (Progress shown =
@@ -93,19 +82,6 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
         return conclude();
     }
 
-    /**
-     * Once more, or if it waits for something that does not come, the process ends as it is: the daemon drops what it
-     * has in hand.
-     */
-    private void stop(int code) {
-        if (signalled != 0) {
-            Runtime.getRuntime().halt(code);
-        }
-        signalled = code;
-        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .execute(() -> Runtime.getRuntime().halt(code));
-    }
-
     private int conclude() {
         PrintWriter err = spec.commandLine().getErr();
         for (Errno kind : kinds) {
@@ -114,9 +90,9 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
                 err.println(spec.name() + ": " + kind.text() + ": " + advice);
             }
         }
-        if (signalled != 0) {
+        if (signals.hasCome()) {
             err.println(spec.name() + ": ended by a signal; the same command goes on from here");
-            return signalled;
+            return signals.exitCode();
         }
         if (failures > 0) {
             err.println("scoutfs: " + spec.name() + " failed for " + Counted.of(failures, "name"));
@@ -137,7 +113,7 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
 
     @Override
     public final boolean isStopped() {
-        return signalled != 0 || hopeless;
+        return signals.hasCome() || hopeless;
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.QueueLength;
 import org.scoutfs.cli.mounts.ClusterActivity;
 import org.scoutfs.cli.system.HostName;
@@ -21,6 +22,7 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.ClusterMember;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.server.LockCounts;
+import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.SimpleCredentials;
 
 /**
@@ -78,7 +80,8 @@ final class ActivityFiles {
     /**
      * Since somebody began to ask: {@code bounds NANOS...}, {@code operation NAME SUM COUNT...} as in
      * {@code latencies}, but of all requests, {@code process PID UID REQUESTS NANOS NAME}. And now: {@code wait NANOS
-     * INO OPERATION CAUSE PID NAME}, and if that is for the archive {@code user UID} behind it.
+     * INO OPERATION CAUSE PID NAME}, and {@code user UID} behind it if that is for the archive: for contents (the cause
+     * {@code archive}) or for room ({@code space}).
      */
     private String activity() {
         StringBuilder text = new StringBuilder("bounds " + FigureFiles.numbers(Latencies.boundsNanos()) + "\n");
@@ -96,28 +99,45 @@ final class ActivityFiles {
                 .limit(WAITS_MAX)
                 .forEach(wait -> {
                     CallingProcess process = CallingProcess.of(wait.tid());
-                    String cause = wait.cause() == null ? "other" : wait.cause().word();
+                    boolean forArchive = wait.cause() == WaitCause.ARCHIVE;
+                    WaitingProgram writer = forArchive ? program(wait, ArchiveFiles::waitingForSpace) : null;
+                    WaitingProgram program =
+                            forArchive && writer == null ? program(wait, ArchiveFiles::waitingPrograms) : writer;
+                    boolean forSpace = writer != null || forArchive && program == null && isBatchOfWriter(wait);
+                    WaitCause cause = forSpace ? WaitCause.SPACE : wait.cause();
                     text.append("wait " + wait.nanos() + " " + Long.toUnsignedString(wait.ino()) + " "
-                            + wait.operation() + " " + cause + " " + process.pid() + " " + process.name() + "\n");
-                    if (wait.cause() == WaitCause.ARCHIVE) {
-                        text.append(userLine(wait.ino(), wait.tid()));
+                            + wait.operation() + " " + (cause == null ? "other" : cause.word()) + " " + process.pid()
+                            + " " + process.name() + "\n");
+                    if (program != null) {
+                        text.append("user " + Integer.toUnsignedString(program.uid()) + "\n");
                     }
                 });
         return text.toString();
     }
 
-    /** Empty if the thread waits no more. */
-    private String userLine(long ino, int tid) {
+    /** The request of a batch names its directory, and not the file for which it waits. */
+    private boolean isBatchOfWriter(FuseMount.Wait wait) {
+        return wait.operation().equals("ioctl") && mount.counters().gauges().getOrDefault("space_waiting", 0L) > 0;
+    }
+
+    /** Lists the programs that wait in one way for an inode. */
+    @FunctionalInterface
+    private interface Waiters {
+        List<WaitingProgram> of(ArchiveFiles files, long ino) throws FsException;
+    }
+
+    /** Returns null unless the thread of a request is among some waiters. */
+    private @Nullable WaitingProgram program(FuseMount.Wait wait, Waiters waiters) {
         try {
-            for (WaitingProgram program : mount.vfs().archiveFiles().waitingPrograms(ino)) {
-                if (program.tid() == tid) {
-                    return "user " + Integer.toUnsignedString(program.uid()) + "\n";
+            for (WaitingProgram program : waiters.of(mount.vfs().archiveFiles(), wait.ino())) {
+                if (program.tid() == wait.tid()) {
+                    return program;
                 }
             }
         } catch (FsException e) {
             LOG.log(System.Logger.Level.DEBUG, "waiting users are not known: {0}", e.getMessage());
         }
-        return "";
+        return null;
     }
 
     /** Of each user with stage requests {@code UID FILES MORE}. */

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
@@ -28,6 +30,7 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Setting;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -39,12 +42,14 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
 /**
- * Archives one file, releases it and reads it back, with the real agent in this process. An agent copies all that the
- * volume has, so this comes first, while it has nothing else. No agent runs afterwards.
+ * Shows the archive with the real agent in this process: first the {@link Pouring}, then how one file is archived,
+ * released and read back. An agent copies all that the volume has, so this comes first, while it has nothing else. No
+ * agent runs afterwards.
  */
 final class ArchiveTour {
     private static final int FILE_BYTES = 8 << 20;
     private static final long POLL_MS = 10;
+    private static final long SERVICE_POLL_MS = 50;
     private static final long RECALL_SECONDS = 60;
 
     private final Demo demo;
@@ -74,18 +79,21 @@ final class ArchiveTour {
         return name;
     }
 
-    /** The volume is mounted, and empty. */
+    /** The volume is mounted and empty. Its data device is small before, and has the usual size afterwards. */
     void play() throws IOException, FsException, InterruptedException {
         try (Volume volume = stage.volume()) {
             if (!agentMayRun(volume)) {
+                growData();
                 return;
             }
-            byte[] contents = new byte[FILE_BYTES];
-            new SplittableRandom(FILE_BYTES).nextBytes(contents);
-            stage.write(name, contents);
-            stage.sync();
-            long ino = volume.lookup(Volume.ROOT, NameText.encode(name));
             try (ArchiveStore store = makeStore(volume)) {
+                pour(volume, store);
+                growData();
+                byte[] contents = new byte[FILE_BYTES];
+                new SplittableRandom(FILE_BYTES).nextBytes(contents);
+                stage.write(name, contents);
+                stage.sync();
+                long ino = volume.lookup(Volume.ROOT, NameText.encode(name));
                 runAgent(store, "archived", /* stageOnly= */ false);
                 demo.say(
                         "archive  the agent has copied the file '%s', %s, to %s",
@@ -126,27 +134,47 @@ final class ArchiveTour {
         return ArchiveStore.open(directory, host.random().nextLong());
     }
 
+    private void pour(Volume volume, ArchiveStore store) throws FsException, InterruptedException {
+        try {
+            new Pouring(demo, host, stage).play(volume, agent(store, Pouring.POLICY, false, /* once= */ false));
+        } catch (ExecutionException | TimeoutException e) {
+            throw failed("more than the data device holds could not be written and read back: "
+                    + Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    private void growData() throws IOException, FsException {
+        demo.files.growData();
+        stage.resizeData(DemoFiles.DEVICE_BYTES);
+        demo.say("resize   the data device has %s now", ByteSizes.humanSpaced(DemoFiles.DEVICE_BYTES));
+    }
+
     /** As {@code scoutfs archive run --once --catalog-interval 0}. */
     private void runAgent(ArchiveStore store, String goal, boolean stageOnly)
             throws IOException, FsException, InterruptedException {
+        if (!agent(store, ReleasePolicy.NEVER, stageOnly, /* once= */ true).run()) {
+            throw failure(goal);
+        }
+    }
+
+    private Agent agent(ArchiveStore store, ReleasePolicy policy, boolean stageOnly, boolean once) {
+        long pollMs = once ? POLL_MS : SERVICE_POLL_MS;
         AgentOptions options = new AgentOptions(
                 NameText.of(demo.files.directory().resolve(DemoFiles.MOUNT)),
-                ReleasePolicy.NEVER,
+                policy,
                 stageOnly,
-                /* once= */ true,
+                once,
                 /* dryRun= */ false,
                 /* copies= */ 1,
                 /* stages= */ 1,
-                /* intervalMs= */ POLL_MS,
-                POLL_MS,
+                /* intervalMs= */ pollMs,
+                pollMs,
                 /* catalogMs= */ 0,
-                /* settleSeconds= */ 0);
+                /* settleSeconds= */ once ? 0 : Setting.SETTLE.unset());
         AgentStores stores = new AgentStores(
                 List.of(store.location()),
                 place -> ArchiveStore.open(NameText.path(place), host.random().nextLong()));
-        if (!new Agent(stores, options, host, log, _ -> stage.volume(), (_, _, _) -> Devices.NONE).run()) {
-            throw failure(goal);
-        }
+        return new Agent(stores, options, host, log, _ -> stage.volume(), (_, _, _) -> Devices.NONE);
     }
 
     private void release(Volume volume, ArchiveStore store, long ino) throws IOException, FsException {
@@ -190,10 +218,13 @@ final class ArchiveTour {
     }
 
     private FsException failure(String goal) {
+        return failed("the file '" + name + "' could not be " + goal);
+    }
+
+    private FsException failed(String what) {
         return new FsException(
                 Errno.EIO,
-                problems + "the file '" + name + "' could not be " + goal + "; the volume and its store are left in "
-                        + NameText.of(demo.files.directory()));
+                problems + what + "; the volume and its store are left in " + NameText.of(demo.files.directory()));
     }
 
     /** Prints the state of the archive, and commands for the mounted volume. */

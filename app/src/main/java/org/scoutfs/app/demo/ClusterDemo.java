@@ -60,8 +60,10 @@ final class ClusterDemo extends Demo {
 
     @Override
     void make() throws IOException, FsException {
-        List<Integer> ports =
-                files.make(NEEDED_BYTES, mounts.stream().map(DemoMount::name).toList());
+        List<Integer> ports = files.make(
+                NEEDED_BYTES,
+                DemoFiles.DEVICE_BYTES,
+                mounts.stream().map(DemoMount::name).toList());
         say(
                 "volume   %s and data.img, sparse, %d quorum slots at 127.0.0.1:%d and up",
                 NameText.of(files.meta()), mounts.size(), ports.getFirst());

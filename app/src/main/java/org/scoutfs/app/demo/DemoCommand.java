@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
         name = "demo",
         description = {
             "Make a volume, and show how a file is archived, released and recalled.",
+            "Before that, write and read back more than the volume's data device holds.",
             "Then copy a real tree into the volume, and compare the copy after a second mount.",
             "The command makes the volume from two sparse files, and leaves it mounted for you to play with.",
             "With --mounts it mounts one volume several times, creates files on one mount and reads them on the others,"

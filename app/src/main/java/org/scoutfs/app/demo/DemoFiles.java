@@ -3,15 +3,19 @@ package org.scoutfs.app.demo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.scoutfs.cli.system.FreePorts;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.MkfsParameters;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.NewVolume;
 
@@ -23,6 +27,9 @@ import org.scoutfs.mount.NewVolume;
 record DemoFiles(Path directory) {
     /** Of the only mount; several are {@code m0}, {@code m1} and so on. */
     static final String MOUNT = "mnt";
+
+    /** The usual size of both files. */
+    static final long DEVICE_BYTES = MkfsParameters.MIN_DEVICE_BYTES;
 
     private static final String OWN = "{meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
 
@@ -48,11 +55,12 @@ record DemoFiles(Path directory) {
      * Makes the two files, a volume on them, and mount points.
      *
      * @param neededBytes of contents that will be copied in
+     * @param dataBytes the size of the data file
      * @param mountPoints one for each quorum member
      * @return the members' ports on the loopback address
      * @throws FsException EEXIST if there is a volume, ENOSPC if the contents will not fit
      */
-    List<Integer> make(long neededBytes, List<String> mountPoints) throws IOException, FsException {
+    List<Integer> make(long neededBytes, long dataBytes, List<String> mountPoints) throws IOException, FsException {
         if (Files.exists(meta()) || Files.exists(data())) {
             throw new FsException(
                     Errno.EEXIST,
@@ -75,10 +83,18 @@ record DemoFiles(Path directory) {
         NewVolume.create(
                 meta(),
                 data(),
+                dataBytes,
                 ports.stream()
                         .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .toArray(InetSocketAddress[]::new));
         return ports;
+    }
+
+    /** Gives the data file its usual size. */
+    void growData() throws IOException {
+        try (FileChannel file = FileChannel.open(data(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(1), DEVICE_BYTES - 1);
+        }
     }
 
     /** Removes what {@link #make} and the mounts have made; the directory too if nothing else is in it. */

@@ -1,6 +1,7 @@
 package org.scoutfs.app.demo;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -14,12 +15,15 @@ import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.cli.system.ProcessEnd;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.OpenFlags;
 
 /** A FUSE mount of the demonstration's volume, with a daemon of its own. One thread at a time. */
 final class DemoMount implements Stage {
@@ -69,7 +73,13 @@ final class DemoMount implements Stage {
 
     @Override
     public void write(String file, byte[] contents) throws IOException {
-        Files.write(directory().resolve(file), contents);
+        // Files.write makes a request of each 8 KiB
+        try (FileChannel channel =
+                FileChannel.open(directory().resolve(file), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            for (ByteBuffer left = ByteBuffer.wrap(contents); left.hasRemaining(); ) {
+                channel.write(left);
+            }
+        }
     }
 
     @Override
@@ -77,6 +87,18 @@ final class DemoMount implements Stage {
         // Files.readAllBytes ignores interrupts
         try (FileChannel channel = FileChannel.open(directory().resolve(file))) {
             return Channels.newInputStream(channel).readAllBytes();
+        }
+    }
+
+    @Override
+    public void remove(String file) throws IOException {
+        Files.delete(directory().resolve(file));
+    }
+
+    @Override
+    public void resizeData(long bytes) throws FsException {
+        try (IoctlFile root = IoctlFile.open(NameText.of(directory()), OpenFlags.O_RDONLY)) {
+            root.resizeDevices(0, bytes / VolumeLayout.SMALL_BLOCK_SIZE);
         }
     }
 

@@ -13,6 +13,7 @@ import org.scoutfs.device.Access;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
@@ -65,6 +66,16 @@ final class EmbeddedMount implements Stage {
         ByteArrayOutputStream contents = new ByteArrayOutputStream();
         new PathFiles(vfs(), SimpleCredentials.root()).copyOut("/" + name, contents);
         return contents.toByteArray();
+    }
+
+    @Override
+    public void remove(String name) throws FsException {
+        new PathFiles(vfs(), SimpleCredentials.root()).remove("/" + name);
+    }
+
+    @Override
+    public void resizeData(long bytes) throws FsException {
+        vfs().archiveQueries().resizeDevices(SimpleCredentials.root(), 0, bytes / VolumeLayout.SMALL_BLOCK_SIZE);
     }
 
     @Override

@@ -23,6 +23,12 @@ interface Stage extends AutoCloseable {
     /** Reads a file in the root. Any thread; an interrupt ends a wait for offline contents. */
     byte[] read(String name) throws IOException, FsException;
 
+    /** Removes a file of the root. */
+    void remove(String name) throws IOException, FsException;
+
+    /** Lets the volume use so much of its data device. */
+    void resizeData(long bytes) throws FsException;
+
     /** Returns when everything so far is durable. */
     void sync() throws IOException, FsException;
 

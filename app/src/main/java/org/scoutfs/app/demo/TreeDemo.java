@@ -53,7 +53,8 @@ final class TreeDemo extends Demo implements Report {
     void make() throws IOException, FsException {
         count();
         say("source   %s: %,d entries, %s", NameText.of(source), entries, ByteSizes.humanSpaced(bytes));
-        int port = files.make(bytes, List.of(DemoFiles.MOUNT)).getFirst();
+        int port = files.make(bytes + Pouring.BYTES, Pouring.DISK_BYTES, List.of(DemoFiles.MOUNT))
+                .getFirst();
         say("volume   %s and data.img, sparse, quorum slot 0 at 127.0.0.1:%d", NameText.of(files.meta()), port);
     }
 

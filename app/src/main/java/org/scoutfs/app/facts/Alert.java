@@ -109,6 +109,12 @@ public enum Alert {
             "the data device is full: programs cannot write",
             "delete files, release archived ones, or enlarge the data device and run 'scoutfs resize-devices'",
             ""),
+    NO_ROOM(
+            Severity.CRITICAL,
+            "programs need space, and the archive cannot make room",
+            "remove the cause, delete files, or enlarge the data device and run 'scoutfs resize-devices'",
+            "'scoutfs status' has the cause on every host. Writers get ENOSPC after the time of the setting"
+                    + " 'space-wait'."),
     STAGING_FAILS(
             Severity.CRITICAL,
             "programs wait for contents that cannot be brought back",
@@ -166,7 +172,7 @@ public enum Alert {
             Severity.WARNING,
             "{less than 5 %} of the data device is free",
             "delete files, release archived ones, or enlarge the data device and run 'scoutfs resize-devices'",
-            ""),
+            "The alert does not come while an agent with watermarks runs, and has met no obstacle."),
     MEMBER_MISSING(
             Severity.WARNING,
             "{not all} quorum slots are mounted: a host has died or has unmounted",
@@ -247,6 +253,11 @@ public enum Alert {
             "enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the"
                     + " agent tries again every ten seconds",
             "'scoutfs status' has the reason."),
+    ARCHIVE_STORE_UNADOPTED(
+            Severity.WARNING,
+            "the store has missed a restore, and gets no copies",
+            "run 'scoutfs archive adopt', and start the agents anew",
+            "Files that need a copy in this store are not released."),
     ARCHIVE_STORE_EXPOSED(
             Severity.WARNING,
             "other users can read the archived files of all users",

@@ -1,9 +1,11 @@
 package org.scoutfs.app.facts;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.scoutfs.app.control.ProcessPhrase;
@@ -103,11 +105,40 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 found.add(MountTrouble.silent(mount));
             }
         }
-        volumes.forEach((fsid, mount) -> ofVolume("volume " + fsid, mount.volume(), found));
+        List<ArchiveFigures> archives = ArchiveFigures.of(stores);
+        volumes.forEach((fsid, mount) -> ofVolume(
+                "volume " + fsid,
+                mount.volume(),
+                archives.stream().anyMatch(archive -> archive.fsid().equals(fsid) && archive.makesRoom()),
+                found));
+        for (ArchiveFigures archive : archives) {
+            if (!archive.obstacle().isEmpty()) {
+                found.add(Alert.NO_ROOM.problem("volume " + archive.fsid(), "").withPrivateReason(archive.obstacle()));
+            }
+        }
         stores.forEach(store -> ofStore(store, nowSeconds, found));
         scrubs.forEach(scrub -> ofScrub(scrub, found));
+        if (found.isEmpty()) {
+            // Any other problem may be the reason for this one.
+            stores.stream()
+                    .filter(store -> store.backlog() == null && store.progress() != null)
+                    .filter(store -> volumes.containsKey(HexFormat.of()
+                            .toHexDigits(
+                                    Objects.requireNonNull(store.progress()).fsid())))
+                    .forEach(store -> found.add(unknown(store.path(), "what the store lacks")));
+        }
         found.sort((a, b) -> Boolean.compare(b.urgent, a.urgent));
         return found;
+    }
+
+    /** Stands in the place of "All is well" while a question about an archive has no answer. */
+    public static Problem unknown(String where, String what) {
+        return new Problem(
+                Alert.ARCHIVE_STORE_DOWN.alertName(),
+                false,
+                where,
+                what + " could not be found out",
+                "try again, as root; 'scoutfs archive status' waits for the answer, or says what is in the way");
     }
 
     private static void ofMount(MountFacts mount, List<Problem> found) {
@@ -131,7 +162,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         if (mount.figure("metadata_full") != 0) {
             found.add(Alert.METADATA_FULL.problem(where, ""));
         }
-        if (mount.isDataFull()) {
+        if (mount.isDataFull() && !troubles.containsKey(Trouble.NO_SPACE.word())) {
             found.add(Alert.DATA_FULL.problem(where, ""));
         }
         if (mount.figure(UNFENCED) > 0) {
@@ -168,6 +199,11 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
             case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
             case FILE_LOCK_CONFLICT -> Alert.FILE_LOCKS_CONFLICT.problem(where, reason);
+            case NO_SPACE ->
+                Alert.DATA_FULL
+                        .problem(where, "")
+                        .withPrivateReason(reason)
+                        .withAdvice(true, Alert.NO_ROOM.problem(where, "").advice());
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
     }
@@ -183,7 +219,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         return Alert.FENCING_UNANSWERED.problem(leader.mountPoint(), "", mounts, where);
     }
 
-    private static void ofVolume(String where, Map<String, Long> volume, List<Problem> found) {
+    private static void ofVolume(String where, Map<String, Long> volume, boolean makesRoom, List<Problem> found) {
         long slots = volume.getOrDefault("quorum_slots", 0L);
         long members = volume.getOrDefault("quorum_members", slots);
         if (members < slots) {
@@ -197,7 +233,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         }
         double data =
                 (double) volume.getOrDefault("free_data_blocks", 0L) / volume.getOrDefault("total_data_blocks", 1L);
-        if (data < DATA_LOW) {
+        if (data < DATA_LOW && !makesRoom) {
             found.add(Alert.DATA_LOW.problem(where, "", percent(data)));
         }
     }
@@ -207,6 +243,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         if (store.progress() == null) {
             Problem down = Alert.ARCHIVE_STORE_DOWN.problem(where, store.forbidden() ? "it is private" : "");
             found.add(store.forbidden() ? down.withAdvice(down.urgent, "run the command as root") : down);
+        } else if (store.progress().troubles().containsKey(ArchiveTrouble.UNADOPTED)) {
+            // All else that it says is about the former volume.
+            found.add(of(
+                    ArchiveTrouble.UNADOPTED, where, store.progress().troubles().get(ArchiveTrouble.UNADOPTED)));
         } else {
             List<Problem> tape = TapeProblems.of(where, store.progress());
             boolean onTape = TapeProgress.of(store.progress()) != null;
@@ -242,9 +282,12 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
             case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
             case RELEASING -> Alert.RELEASES_REFUSED;
+            case UNADOPTED -> Alert.ARCHIVE_STORE_UNADOPTED;
         };
-        // These two are found in the store itself, and are about no file.
-        return trouble == ArchiveTrouble.EXPOSED || trouble == ArchiveTrouble.UNVERIFIED
+        // These are found in the store itself, and are about no file.
+        return trouble == ArchiveTrouble.EXPOSED
+                        || trouble == ArchiveTrouble.UNVERIFIED
+                        || trouble == ArchiveTrouble.UNADOPTED
                 ? alert.problem(where, reason)
                 : alert.problem(where, "").withPrivateReason(reason);
     }

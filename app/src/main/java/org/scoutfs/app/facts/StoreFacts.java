@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
@@ -18,23 +19,30 @@ import org.scoutfs.error.Counted;
  * @param progress null if the store cannot be looked at
  * @param backlog null if the store or its volume cannot be looked at
  * @param forbidden whether this user has no permission for it
+ * @param disk the data device of its volume; null if that volume cannot be looked at
  */
 public record StoreFacts(
         String path,
         @Nullable ArchiveProgress progress,
         @Nullable ArchiveBacklog backlog,
-        boolean forbidden) implements Row {
+        boolean forbidden,
+        @Nullable DiskState disk)
+        implements Row {
     /** With these the store may lack something although no file waits. */
     private static final Set<ArchiveTrouble> INCOMPLETE =
             Set.of(ArchiveTrouble.STORE, ArchiveTrouble.ARCHIVING, ArchiveTrouble.LOST, ArchiveTrouble.DAMAGED);
 
     public StoreFacts(String path, @Nullable ArchiveProgress progress, @Nullable ArchiveBacklog backlog) {
-        this(path, progress, backlog, false);
+        this(path, progress, backlog, false, null);
     }
 
     /** Whether nobody archives though somebody should; also if that cannot be found out. */
     public boolean isStopped() {
         return progress == null || progress.agent() == ArchiveProgress.Agent.MISSING;
+    }
+
+    StoreFacts with(ArchiveTrouble trouble, String text) {
+        return progress == null ? this : new StoreFacts(path, progress.with(trouble, text), backlog, forbidden, disk);
     }
 
     /** Who archives, in words. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.FormerOwners.Finding;
 import org.scoutfs.archive.storage.StorageOptions;
@@ -45,6 +46,9 @@ public final class Stores {
     /** The first poll of a store also loads classes, which takes many seconds on a busy host. */
     private static final long START_TIMEOUT_MS = 20_000;
 
+    /** At the first poll, a volume that seems sound gets so many timeouts more. */
+    private static final int START_TIMEOUTS = 3;
+
     /** A service that polls all day gives a bucket this rest. A poll takes about a dozen requests. */
     public static final long SERVICE_REST_MS = 300_000;
 
@@ -57,6 +61,7 @@ public final class Stores {
     private final Map<String, Answer<ArchiveProgress>> buckets = new ConcurrentHashMap<>();
     private final Map<String, Answer<ArchiveBacklog>> backlogs = new ConcurrentHashMap<>();
     private final Map<String, Answer<Map<Long, Finding>>> formerOwners = new ConcurrentHashMap<>();
+    private final Map<String, Answer<DiskState>> disks = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
 
     /** The stores that the volumes have named last, by fsid. */
@@ -102,6 +107,12 @@ public final class Stores {
             return FormerOwners.of(store.place, store.options(), mountPoints);
         }
 
+        DiskState disk(String mountPoint) throws FsException {
+            try (Volume volume = new MountedVolume(mountPoint)) {
+                return DiskState.of(volume);
+            }
+        }
+
         long nanos() {
             return System.nanoTime();
         }
@@ -142,10 +153,12 @@ public final class Stores {
                 .filter(mount -> mount.isUp() && !mount.isUnreadable() && !isHeldUp(mount))
                 .forEach(mount -> mountPoints.put(Long.parseUnsignedLong(mount.fsid(), 16), mount.mountPoint()));
         long startMs = started.getAndSet(true) ? 0 : source.startTimeoutMs();
-        List<Target> targets = targets(mounts, mountPoints, startMs);
+        boolean sound = Problem.of(mounts).stream().noneMatch(Problem::urgent);
+        long volumeMs = timeoutMs + Math.min(startMs, (sound ? START_TIMEOUTS : 1) * timeoutMs);
+        List<Target> targets = targets(mounts, mountPoints, volumeMs);
         Map<String, Callable<Optional<ArchiveProgress>>> ofDirectories = new LinkedHashMap<>();
         Map<String, Callable<Optional<ArchiveProgress>>> ofBuckets = new LinkedHashMap<>();
-        Map<String, Callable<Optional<ArchiveProgress>>> ofBacklogs = new LinkedHashMap<>();
+        Map<String, Callable<Optional<ArchiveProgress>>> ofMounts = new LinkedHashMap<>();
         for (Target target : targets) {
             String path = target.shown;
             if (!Storages.isRemote(path)) {
@@ -158,33 +171,52 @@ public final class Stores {
             }
             if (isDue(backlogs, path)) {
                 // Apart from the others: these are asked of volumes, which may not answer.
-                (Storages.isRemote(path) ? ofBuckets : ofBacklogs).put("backlog of " + path, () -> {
+                (Storages.isRemote(path) ? ofBuckets : ofMounts).put("backlog of " + path, () -> {
                     Optional<ArchiveProgress> _ =
                             keep(formerOwners, path, () -> source.formerOwners(target, mountPoints));
                     return keep(backlogs, path, () -> source.backlog(target, mountPoints));
                 });
             }
         }
+        if (!targets.isEmpty()) {
+            mountPoints
+                    .values()
+                    .forEach(path -> ofMounts.put("disk of " + path, () -> keep(disks, path, () -> source.disk(path))));
+        }
         long deadline = TimedCalls.deadline(timeoutMs + startMs);
         TimedCalls.Asked<Optional<ArchiveProgress>> bucketPolls = questions.begin(ofBuckets);
-        TimedCalls.Asked<Optional<ArchiveProgress>> volumePolls = questions.begin(ofBacklogs);
-        long volumeDeadline = TimedCalls.deadline(timeoutMs);
+        TimedCalls.Asked<Optional<ArchiveProgress>> volumePolls = questions.begin(ofMounts);
+        long volumeDeadline = TimedCalls.deadline(sound ? volumeMs : timeoutMs);
         Map<String, Optional<ArchiveProgress>> answers =
                 questions.begin(ofDirectories).await(deadline);
         volumePolls.await(volumeDeadline);
         bucketPolls.await(deadline);
         List<StoreFacts> found = new ArrayList<>();
-        for (String path : targets.stream().map(Target::shown).toList()) {
+        for (Target target : targets) {
+            String path = target.shown;
             ArchiveProgress progress = Storages.isRemote(path)
                     ? recent(buckets, path)
                     : answers.getOrDefault(path, Optional.empty()).orElse(null);
-            found.add(new StoreFacts(path, progress, recent(backlogs, path), forbidden.getOrDefault(path, false)));
+            String volume = progress != null && mountPoints.containsKey(progress.fsid())
+                    ? mountPoints.get(progress.fsid())
+                    : target.mountPoint;
+            found.add(new StoreFacts(
+                    path,
+                    progress,
+                    recent(backlogs, path),
+                    forbidden.getOrDefault(path, false),
+                    volume == null ? null : recent(disks, volume)));
         }
         return found.stream().map(store -> withFormerOwners(store, found)).toList();
     }
 
+    /** Whether a volume has never said in time which stores it has. */
+    public boolean lacksStoresOf(MountFacts mount) {
+        return names.isEmpty() && !ofVolumes.containsKey(Long.parseUnsignedLong(mount.fsid(), 16));
+    }
+
     /** A volume that does not answer keeps the stores that it has named before. */
-    private List<Target> targets(List<MountFacts> mounts, Map<Long, String> mountPoints, long startMs)
+    private List<Target> targets(List<MountFacts> mounts, Map<Long, String> mountPoints, long volumeMs)
             throws InterruptedException {
         if (!names.isEmpty()) {
             return names.stream().map(name -> new Target(name, name, null)).toList();
@@ -201,9 +233,11 @@ public final class Stores {
                             places.stream()
                                     .map(place -> new Target(Storages.withoutOptions(place), place, mountPoint))
                                     .toList()));
+            // A volume refuses the question of a user who is not root.
+            ofVolumes.putIfAbsent(fsid, List.of());
             return Optional.empty();
         }));
-        questions.begin(calls).await(TimedCalls.deadline(timeoutMs + Math.min(timeoutMs, startMs)));
+        questions.begin(calls).await(TimedCalls.deadline(volumeMs));
         Map<String, Target> all = new LinkedHashMap<>();
         new TreeMap<>(ofVolumes)
                 .values()
@@ -218,7 +252,6 @@ public final class Stores {
 
     /** A volume that has lost a store is archived no more, unless another one of the stores is its own. */
     private StoreFacts withFormerOwners(StoreFacts store, List<StoreFacts> all) {
-        ArchiveProgress progress = store.progress();
         Map<Long, Finding> former =
                 new TreeMap<>(Objects.requireNonNullElse(recent(formerOwners, store.path()), Map.of()));
         all.stream()
@@ -226,13 +259,10 @@ public final class Stores {
                 .filter(Objects::nonNull)
                 .forEach(other -> former.computeIfPresent(other.fsid(), (_, found) -> found.needed() ? found : null));
         List<String> texts = former.values().stream().map(Finding::text).toList();
-        return progress == null || former.isEmpty()
+        boolean unadopted = former.values().stream().anyMatch(Finding::needed);
+        return former.isEmpty()
                 ? store
-                : new StoreFacts(
-                        store.path(),
-                        progress.with(ArchiveTrouble.STORE, String.join("; ", texts)),
-                        store.backlog(),
-                        store.forbidden());
+                : store.with(unadopted ? ArchiveTrouble.UNADOPTED : ArchiveTrouble.STORE, String.join("; ", texts));
     }
 
     private long restNanos(String path) {

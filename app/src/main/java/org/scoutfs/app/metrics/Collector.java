@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.StoreFacts;
@@ -67,7 +68,9 @@ final class Collector {
                         samples.addKnown(metric, labels, mount.volume().get(source.name), source.unit));
             }
         }
-        stores.read(mounts).forEach(store -> add(store, samples));
+        List<StoreFacts> found = stores.read(mounts);
+        found.forEach(store -> add(store, samples));
+        ArchiveFigures.of(found).forEach(volume -> add(volume, samples));
         for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts)) {
             Labels labels = Labels.NONE.with("fsid", scrub.fsid()).with("subject", scrub.subject());
             if (scrub.last().isKnown()) {
@@ -78,6 +81,18 @@ final class Collector {
             samples.add(Metric.SCRUB_FAILED, labels, !scrub.failure().isEmpty());
         }
         return samples;
+    }
+
+    private static void add(ArchiveFigures volume, Samples samples) {
+        Labels labels = Labels.NONE.with("fsid", volume.fsid());
+        samples.addKnown(Metric.DISK_ONLY, labels, volume.diskOnlyBytes(), 1);
+        samples.addKnown(Metric.ARCHIVED, labels, volume.archivedBytes(), 1);
+        samples.addKnown(Metric.OFFLINE, labels, volume.offlineBytes(), 1);
+        samples.add(Metric.ARCHIVING, labels, volume.rates().archiving());
+        samples.add(Metric.STAGING, labels, volume.rates().staging());
+        samples.addKnown(Metric.BACKLOG_TIME, labels, volume.backlogSeconds(), 1);
+        samples.add(Metric.MAKES_ROOM, labels, volume.makesRoom());
+        samples.add(Metric.NO_ROOM, labels, !volume.obstacle().isEmpty());
     }
 
     private static void add(VerifyState verification, Labels labels, Samples samples) {

@@ -73,6 +73,8 @@ public enum Metric {
     OFFLINE_WAITING(Type.GAUGE, "offline_waiting", "Operations that wait for contents to come back from the archive."),
     OFFLINE_WAITS(Type.COUNTER, "offline_waits", "Waits for contents to come back from the archive."),
 
+    SPACE_WAITING(Type.GAUGE, "space_waiting", "Operations that wait for the archive to make room."),
+    SPACE_WAITS(Type.COUNTER, "space_waits", "Waits for the archive to make room."),
     LEADER_CONNECTED(Type.GAUGE, "leader_connected", "Whether a mount is connected to a leader of its volume."),
     QUORUM_ROLE(
             Type.GAUGE,
@@ -104,6 +106,17 @@ public enum Metric {
             Type.GAUGE, "metadata_reserve_bytes", "Free metadata that is kept for deletions and the file system."),
     DATA_SIZE(Type.GAUGE, "data_size_bytes", "Size of the volume's data device."),
     DATA_FREE(Type.GAUGE, "data_free_bytes", "Free space for contents of files."),
+    DISK_ONLY(Type.GAUGE, "data_disk_only_bytes", "Contents on the data device that no archive store has."),
+    ARCHIVED(Type.GAUGE, "data_archived_bytes", "Contents on the data device that a store has, too."),
+    OFFLINE(Type.GAUGE, "data_offline_bytes", "Contents that only the stores have; missing until they are counted."),
+    ARCHIVING(Type.GAUGE, "data_archiving_bytes_per_second", "What the fastest store has got, over the last minute."),
+    STAGING(Type.GAUGE, "data_staging_bytes_per_second", "What the agents have staged, over the last minute."),
+    BACKLOG_TIME(
+            Type.GAUGE,
+            "data_backlog_seconds",
+            "Time until all stores have their backlog; missing while a store that has one gets nothing."),
+    MAKES_ROOM(Type.GAUGE, "data_room_offered", "Whether an agent with watermarks runs, and has met no obstacle."),
+    NO_ROOM(Type.GAUGE, "data_no_room", "Whether programs need space, and the archive cannot make room."),
     VOLUME_MOUNTS(Type.GAUGE, "volume_mounts", "Mounts of the volume on all hosts."),
     QUORUM_SLOTS(Type.GAUGE, "quorum_slots", "Quorum slots that the volume has."),
     QUORUM_MEMBERS(Type.GAUGE, "quorum_members", "Quorum slots that are mounted."),

@@ -35,6 +35,8 @@ final class MountMetrics {
             Map.entry(Metric.ITEMS_DIRTY, "item_cache_dirty_bytes"),
             Map.entry(Metric.OFFLINE_WAITING, "data_waiting"),
             Map.entry(Metric.OFFLINE_WAITS, "data_wait"),
+            Map.entry(Metric.SPACE_WAITING, "space_waiting"),
+            Map.entry(Metric.SPACE_WAITS, "space_wait"),
             Map.entry(Metric.QUORUM_FAILED, "quorum_failed"),
             Map.entry(Metric.ELECTIONS_WON, "quorum_elected"),
             Map.entry(Metric.FENCE_REQUESTS, "fence_requests_unanswered"),

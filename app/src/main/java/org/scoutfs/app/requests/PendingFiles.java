@@ -109,10 +109,11 @@ final class PendingFiles implements UserFiles.Visitor {
         String reason;
         try (IoctlFile file = IoctlFile.open(path, OpenFlags.O_RDONLY | OpenFlags.O_NONBLOCK)) {
             Explanation next = Explanation.decode(new AgentQuestions(clock).ask(file, Explainer.KIND, new byte[0]));
-            if (next.whenSeconds() != 0) {
+            // A file may have been released since the last poll.
+            if (next.whenSeconds() != 0 || next.reason().equals(Explanation.OFFLINE)) {
                 return;
             }
-            reason = next.text();
+            reason = next.reason();
         } catch (FsException e) {
             if (e.errno() != Errno.ENXIO) {
                 return;

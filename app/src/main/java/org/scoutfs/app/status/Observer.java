@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.ScrubFiles;
@@ -25,7 +26,7 @@ import org.scoutfs.format.VolumeLayout;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
-    /** A poll takes three times as long at the most, but for the first one of a store ({@link Stores}). */
+    /** A poll takes three times as long at the most, but for the first one ({@link Stores}). */
     private static final long TIMEOUT_MS = 2_000;
 
     /** For questions that go through leaders, which wait two seconds for answers of others. */
@@ -43,33 +44,39 @@ final class Observer {
         this.stores = new Stores(stores, TIMEOUT_MS, restMs, restMs == 0 ? 0 : Stores.SERVICE_REST_MS);
     }
 
-    /** What this host knows itself: for those who look all the time. */
+    /** What this host knows itself: for those who look all the time. It names no program. */
     Overview observe() throws InterruptedException {
-        return observe(host.read(), List.of());
+        List<MountFacts> mounts = host.read();
+        return observe(mounts, stores.read(mounts), List.of());
     }
 
-    /** Also what only the hosts of leaders know, if something waits here. */
+    /** Also what only the daemons of other hosts know, if something waits. */
     Overview observeCluster() throws InterruptedException {
         List<MountFacts> mounts = host.read();
+        List<StoreFacts> archives = stores.read(mounts);
         boolean waits =
-                mounts.stream().anyMatch(mount -> mount.figure("fuse_requests_waiting") > 0 && !mount.isUnreadable());
-        return observe(mounts, waits ? fencingElsewhere() : List.of());
+                mounts.stream().anyMatch(mount -> mount.figure("fuse_requests_waiting") > 0 && !mount.isUnreadable())
+                        || ArchiveFigures.of(archives).stream()
+                                .anyMatch(archive -> !archive.disk().waiting().isEmpty());
+        MountReader cluster = new MountReader(run, List.of("activity", ClusterActivity.FILE), LEADER_TIMEOUT_MS);
+        return observe(mounts, archives, waits ? ClusterActivity.with(cluster.read()) : List.of());
     }
 
     /**
      * Dead mounts that are to be fenced on the host of a leader: what they had locked is waited for here, too, but only
      * the leader knows of them.
      */
-    private List<Problem> fencingElsewhere() throws InterruptedException {
-        List<MountFacts> local = new MountReader(run, List.of(ClusterActivity.FILE), LEADER_TIMEOUT_MS).read();
-        List<MountFacts> all = ClusterActivity.with(local);
-        return all.subList(local.size(), all.size()).stream()
+    private static List<Problem> fencingElsewhere(List<MountFacts> local, List<MountFacts> cluster) {
+        return cluster.stream()
+                .filter(mount -> local.stream().noneMatch(here -> here.rid().equals(mount.rid())))
                 .filter(mount -> mount.figure(Problem.UNFENCED) > 0)
                 .map(mount -> Problem.unfenced(mount, "of that host"))
                 .toList();
     }
 
-    private Overview observe(List<MountFacts> mounts, List<Problem> elsewhere) throws InterruptedException {
+    /** @param cluster the mounts of all hosts with their activity; none if they were not asked */
+    private Overview observe(List<MountFacts> mounts, List<StoreFacts> archives, List<MountFacts> cluster)
+            throws InterruptedException {
         Map<String, List<MountFacts>> byVolume = mounts.stream()
                 .filter(MountFacts::isUp)
                 .collect(Collectors.groupingBy(MountFacts::fsid, TreeMap::new, Collectors.toList()));
@@ -90,21 +97,33 @@ final class Observer {
                     .filter(volume -> !volume.isEmpty())
                     .findFirst()
                     .orElse(Map.of());
+            List<ClusterMount> members =
+                    ClusterMount.of(states.getOrDefault(fsid, Optional.empty()).orElse(null), all);
+            ArchiveFigures archive = ArchiveFigures.of(archives).stream()
+                    .filter(some -> some.fsid().equals(fsid))
+                    .findFirst()
+                    .orElse(null);
             found.add(new Overview.Volume(
                     local,
-                    ClusterMount.of(states.getOrDefault(fsid, Optional.empty()).orElse(null), all),
+                    members,
                     Overview.Space.of(figures, "meta", VolumeLayout.LARGE_BLOCK_SIZE),
                     Overview.Space.of(figures, "data", VolumeLayout.SMALL_BLOCK_SIZE),
                     scrubs.stream()
                             .filter(scrub ->
                                     scrub.fsid().equals(fsid) && scrub.last().isKnown())
-                            .toList()));
+                            .toList(),
+                    archive,
+                    archive == null ? List.of() : SpaceWaiters.of(archive.disk(), members, cluster)));
         });
-        List<StoreFacts> archives = stores.read(mounts);
         long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
-        List<Problem> problems = new ArrayList<>(elsewhere);
+        List<Problem> problems = new ArrayList<>(fencingElsewhere(mounts, cluster));
         problems.addAll(Problem.of(mounts, archives, scrubs, now));
         problems.addAll(ScrubFacts.failures(scrubs));
+        if (problems.isEmpty()) {
+            found.stream()
+                    .filter(volume -> stores.lacksStoresOf(volume.local().getFirst()))
+                    .forEach(volume -> problems.add(Problem.unknown("volume " + volume.fsid(), "which stores it has")));
+        }
         return new Overview(HostName.now(), now, found, archives, problems);
     }
 

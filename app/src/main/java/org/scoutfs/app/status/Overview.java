@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.app.facts.ScrubFacts;
@@ -60,13 +61,16 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
      * @param metadata null if the metadata device does not answer
      * @param data the same
      * @param scrubs of this host, the last ones
+     * @param archive null if it has no store, or does not answer
      */
     record Volume(
             List<MountFacts> local,
             List<ClusterMount> mounts,
             @Nullable Space metadata,
             @Nullable Space data,
-            List<ScrubFacts> scrubs)
+            List<ScrubFacts> scrubs,
+            @Nullable ArchiveFigures archive,
+            List<SpaceWaiters> waiters)
             implements Row {
         String fsid() {
             return local.getFirst().fsid();
@@ -121,6 +125,10 @@ record Overview(String host, long seconds, List<Volume> volumes, List<StoreFacts
             if (data != null) {
                 to.unsigned("data_size_bytes", data.size);
                 to.unsigned("data_free_bytes", data.free);
+            }
+            if (archive != null) {
+                archive.numbers().forEach(to::unsigned);
+                to.rows("waiting_for_space", waiters);
             }
             for (ScrubFacts scrub : scrubs) {
                 to.unsigned(scrub.subject() + "_scrub_began", scrub.last().beganSeconds());

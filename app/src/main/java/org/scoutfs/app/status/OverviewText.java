@@ -2,6 +2,7 @@ package org.scoutfs.app.status;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.StoreFacts;
@@ -48,6 +49,12 @@ final class OverviewText {
                 + (volume.leader().isEmpty() ? "no leader" : volume.leader() + " leads")
                 + (volume.isExclusive() ? ", mounted exclusively" : "") + (volume.isSecure() ? ", secure" : ""));
         line("  data      " + space(volume.data()));
+        ArchiveFigures archive = volume.archive();
+        if (archive != null) {
+            line("  contents  " + archive.contentsText());
+            line("  flow      " + archive.flowText());
+        }
+        volume.waiters().forEach(waiters -> line("  waits     " + waiters.words()));
         line("  metadata  " + space(volume.metadata()));
         volume.fileLocks().forEach(words -> line("  locks     " + words));
         for (MountFacts mount : volume.local()) {

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.status.Overview.Space;
@@ -128,8 +129,19 @@ final class StatusPage {
         chart("Read", rates, History.Flow.READ);
         chart("Written", rates, History.Flow.WRITTEN);
         page.add("</div>");
+        ArchiveFigures archive = volume.archive();
+        if (archive != null) {
+            contents(archive, volume.waiters());
+        }
         mounts(volume);
         page.add("</section>");
+    }
+
+    private void contents(ArchiveFigures archive, List<SpaceWaiters> waiters) {
+        page.add("<div class=\"contents\"><h3>Contents</h3><p>{}</p>", sentence(archive.contentsText()));
+        page.add("<p>{}</p>", sentence(archive.flowText()));
+        waiters.forEach(mount -> page.add("<p><bdi>{}</bdi></p>", sentence(mount.words())));
+        page.add("</div>");
     }
 
     private void chart(String heading, Map<History.Flow, List<Double>> rates, History.Flow flow) {

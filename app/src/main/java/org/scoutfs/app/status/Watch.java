@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class Watch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Watch.class.getName());
     private static final int PAUSE_SECONDS = 5;
-    private static final long ARCHIVE_REST_MS = 60_000;
+    private static final long ARCHIVE_REST_MS = 10_000;
     private static final long END_SECONDS = 10;
 
     private final Observer observer;

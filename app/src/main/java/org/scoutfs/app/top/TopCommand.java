@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.Stores;
@@ -56,7 +57,8 @@ public final class TopCommand extends WatchCommand {
     /** One that hangs is waited for once, see {@link org.scoutfs.cli.system.TimedCalls}. */
     private static final long TIMEOUT_MS = 5_000;
 
-    private static final long STORE_REST_MS = 30_000;
+    private static final long STORE_REST_MS = 5_000;
+    private static final long BUCKET_REST_MS = 30_000;
     private static final long DELAY_MAX = 3600;
 
     /** Printed where lines are not limited. */
@@ -116,7 +118,7 @@ public final class TopCommand extends WatchCommand {
 
     private void watch(MountReader host, List<MountFacts> first, long firstTime, @Nullable Terminal terminal)
             throws InterruptedException {
-        Stores archives = new Stores(stores, TIMEOUT_MS, STORE_REST_MS);
+        Stores archives = new Stores(stores, TIMEOUT_MS, STORE_REST_MS, BUCKET_REST_MS);
         List<MountFacts> before = first;
         long time = firstTime;
         boolean goesOn = true;
@@ -132,7 +134,7 @@ public final class TopCommand extends WatchCommand {
             time = moment;
             if (json) {
                 Output rows = Output.json(out());
-                periods.forEach(period -> rows.row(new PeriodRow(period, problems)));
+                periods.forEach(period -> rows.row(new PeriodRow(period, ArchiveFigures.of(found), problems)));
                 rows.end();
                 goesOn = !out().checkError();
             } else {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.bulk.QueueLength;
@@ -281,6 +282,16 @@ final class TopText {
 
     private static List<String> stores(List<StoreFacts> stores) {
         List<String> rows = new ArrayList<>();
+        List<ArchiveFigures> volumes = ArchiveFigures.of(stores);
+        for (ArchiveFigures volume : volumes) {
+            String name = volumes.size() > 1 ? "volume " + volume.fsid() + ": " : "";
+            rows.add(name + volume.contentsText());
+            rows.add(name + volume.flowText());
+            if (!volume.disk().waiting().isEmpty()) {
+                rows.add(name + "programs wait for space on "
+                        + Counted.of(volume.disk().waiting().size(), "mount"));
+            }
+        }
         for (StoreFacts store : stores) {
             String state = store.backlog() == null
                     ? "cannot be looked at"

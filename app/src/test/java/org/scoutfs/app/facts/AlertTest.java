@@ -16,7 +16,7 @@ class AlertTest {
         assertThat(rules)
                 .contains("scoutfs_metadata_size_bytes) < " + Problem.META_LOW + "\n")
                 .contains("{kind=\"operation\"} >= " + Problem.SLOW_WAIT_SECONDS + "\n")
-                .contains("scoutfs_data_size_bytes) < " + Problem.DATA_LOW + "\n")
+                .contains("scoutfs_data_size_bytes) < " + Problem.DATA_LOW + " unless ")
                 .contains("scoutfs_archive_backlog_oldest_timestamp_seconds) > " + Problem.ARCHIVE_LATE_SECONDS / 3600
                         + " * 3600\n");
         assertThat(Alert.METADATA_LOW.problem().what())

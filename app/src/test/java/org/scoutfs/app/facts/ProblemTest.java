@@ -8,18 +8,23 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
+import org.scoutfs.format.SpaceOffer;
 
 /** Directories of files stand for mounts. */
 class ProblemTest {
+    private static final long FSID = 0x0123456789abcdefL;
     private static final String SOUND_VOLUME =
             "total_meta_blocks 1000\nfree_meta_blocks 900\nreserved_meta_blocks 100\n"
                     + "total_data_blocks 1000\nfree_data_blocks 500\n";
@@ -187,11 +192,59 @@ class ProblemTest {
     }
 
     @Test
+    void aFullDeviceIsNoProblemWhileAnAgentMakesRoom() throws Exception {
+        mount(
+                "f.a.r.a",
+                "127.0.0.1:42000",
+                "data_full 1\nspace_waiting 1\n",
+                SOUND_VOLUME.replace("blocks 500", "blocks 1"));
+
+        assertThat(withOffer(ArchiveProgress.Agent.RUNNING, "")).isEmpty();
+        assertThat(withOffer(ArchiveProgress.Agent.MISSING, ""))
+                .extracting(Problem::alert)
+                .containsExactly("ScoutfsDataLow", "ScoutfsArchiveStopped");
+        List<Problem> stuck = withOffer(ArchiveProgress.Agent.RUNNING, "/secret does not fit");
+        assertThat(stuck).extracting(Problem::alert).containsExactly("ScoutfsNoRoom", "ScoutfsDataLow");
+        assertThat(stuck.getFirst().what()).endsWith("/secret does not fit");
+        assertThat(stuck.getFirst().withoutFileNames().what()).doesNotContain("secret");
+    }
+
+    private List<Problem> withOffer(ArchiveProgress.Agent agent, String obstacle) throws InterruptedException {
+        DiskState disk =
+                new DiskState(FSID, 0, null, new SpaceOffer(60, 1, 1, true, obstacle), new TreeSet<>(Set.of("111111")));
+        StoreFacts store = new StoreFacts(
+                "/cold", new ArchiveProgress(FSID, agent), new ArchiveBacklog(FSID, 0, 0, 0), false, disk);
+        return Problem.of(readMounts(), List.of(store), 0);
+    }
+
+    @Test
+    void aStoreWhoseBacklogIsNotKnownIsNotWell() throws Exception {
+        mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
+        StoreFacts store = new StoreFacts("/cold", new ArchiveProgress(FSID, ArchiveProgress.Agent.RUNNING), null);
+
+        assertThat(Problem.of(readMounts(), List.of(store), 0))
+                .extracting(Problem::what)
+                .containsExactly("what the store lacks could not be found out");
+    }
+
+    @Test
+    void aStoreThatHasMissedARestoreOnlyAsksForItsAdoption() {
+        Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
+        StoreFacts store =
+                new StoreFacts("/cold", new ArchiveProgress(1, ArchiveProgress.Agent.MISSING, troubles), null);
+
+        assertThat(Problem.of(List.of(), List.of(store), 0))
+                .extracting(Problem::advice)
+                .containsExactly("run 'scoutfs archive adopt', and start the agents anew");
+    }
+
+    @Test
     void whatAgentsTellIsAProblemOfTheirStore() throws Exception {
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         for (ArchiveTrouble trouble : ArchiveTrouble.values()) {
             all.put(trouble, "because of " + trouble);
         }
+        all.remove(ArchiveTrouble.UNADOPTED);
         StoreFacts store = new StoreFacts("/tape", new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, all), null);
 
         List<Problem> problems = Problem.of(List.of(), List.of(store), 0);

@@ -13,7 +13,7 @@ class StoreFactsTest {
         return new StoreFacts(
                         "store",
                         new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
-                        new ArchiveBacklog(1, files, 10 * files, 100, more))
+                        new ArchiveBacklog(1, files, 10 * files, 0, 100, more))
                 .backlogText(160);
     }
 

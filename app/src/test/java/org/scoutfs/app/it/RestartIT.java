@@ -6,12 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.Unmount;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.mounts.LocalMounts;
 
 /**
@@ -64,6 +71,26 @@ class RestartIT {
                 }
             }
             volume.check();
+        }
+    }
+
+    @Test
+    void aCrashWhileAnAgentSetsRecordsDoesNotEndTheMount() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            volume.mountLasting("transport=auto");
+            Path file = Files.writeString(volume.mountPoint().resolve("file"), "contents");
+            try (Volume agent = new MountedVolume(volume.mountPoint().toString());
+                    VolumeFile open = agent.open((long) Files.getAttribute(file, "unix:ino"), Volume.Access.READ)) {
+                ProcessHandle daemon = Objects.requireNonNull(LocalMounts.daemonOf(volume.mountPoint()));
+                agent.sync();
+                open.setRecord(ArchiveStore.RECORD, "set");
+
+                daemon.destroyForcibly();
+                Awaitility.await().until(() -> Files.readString(volume.log()).contains("another one is started"));
+
+                assertThat(open.record(ArchiveStore.RECORD)).isEqualTo("set");
+            }
+            volume.unmount();
         }
     }
 

@@ -89,6 +89,12 @@ class StoreLifeIT {
         awaitState("present", "copies", 2);
         assertThat(succeed("store list")).containsPattern("old +active .*/old\nsecond +active .*/second\n");
 
+        succeed("store set", "old", "--upload-limit", "50M", "--release-check", "CHECKSUM");
+        assertThat(succeed("store set", "old", "--download-limit", "1m"))
+                .isEqualTo("upload-limit:   50.00 MiB/s\ndownload-limit: 1.00 MiB/s\nrelease-check:  checksum\n");
+        assertThat(run("store set", "old", "--upload-limit", "50").err()).contains("must be 1M or more");
+        assertThat(succeed("store set", "second")).contains("upload-limit:   none", "release-check:  read");
+
         succeed("settings", "--release-after", "0");
         awaitState("present", "state", "offline");
         succeed("settings", "--unset", "release-after");

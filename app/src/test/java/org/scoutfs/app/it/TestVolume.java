@@ -40,10 +40,17 @@ final class TestVolume implements AutoCloseable {
 
     /** A new volume with one quorum slot on a loopback port. */
     static TestVolume create(Path directory, int port) throws IOException, InterruptedException {
+        return create(directory, port, "64G");
+    }
+
+    /** @param dataSize as truncate takes it */
+    static TestVolume create(Path directory, int port, String dataSize) throws IOException, InterruptedException {
         TestVolume volume = new TestVolume(directory);
-        Programs.shell(10, "truncate -s 64G '%s' '%s'".formatted(volume.meta(), volume.data()));
+        Programs.shell(
+                10, "truncate -s 64G '%s'; truncate -s %s '%s'".formatted(volume.meta(), dataSize, volume.data()));
         Programs.scoutfs(
                 "mkfs",
+                "-A",
                 "-Q",
                 "0,127.0.0.1," + port,
                 volume.meta().toString(),

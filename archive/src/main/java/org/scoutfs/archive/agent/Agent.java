@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
@@ -106,16 +108,17 @@ public final class Agent {
     }
 
     private boolean work(Volume volume) throws FsException, IOException, InterruptedException {
-        try (volume) {
+        try (volume;
+                MailboxThread asked = new MailboxThread(host, signal::isStopped)) {
             End end;
             do {
-                end = session(volume);
+                end = session(volume, asked);
             } while (end == End.RENEWED && !signal.isStopped());
             return end != End.INCOMPLETE;
         }
     }
 
-    private End session(Volume volume) throws FsException, IOException, InterruptedException {
+    private End session(Volume volume, MailboxThread asked) throws FsException, IOException, InterruptedException {
         StoreSet set;
         try {
             set = open(volume);
@@ -130,7 +133,7 @@ public final class Agent {
         }
         SessionThreads threads = new SessionThreads(host, volume, log, signal);
         try {
-            End end = session(volume, set, threads);
+            End end = session(volume, set, threads, asked);
             if (!options.isService()) {
                 set.requireAll();
             }
@@ -181,16 +184,18 @@ public final class Agent {
         return End.RENEWED;
     }
 
-    private End session(Volume volume, StoreSet set, SessionThreads threads)
+    private End session(Volume volume, StoreSet set, SessionThreads threads, MailboxThread asked)
             throws FsException, IOException, InterruptedException {
-        ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding);
+        Pressure pressure =
+                new Pressure(host.clock(), options.policy(set.settings()).highPercent());
+        ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding, pressure);
         try (AgentSession session = new AgentSession(context, devices, options, threads)) {
             begun = true;
             reported = "";
             if (options.isService()) {
                 watchSettings(volume, set, threads);
             }
-            boolean complete = session.run();
+            boolean complete = session.run(asked);
             return threads.isRenewed() ? End.RENEWED : complete ? End.COMPLETE : End.INCOMPLETE;
         } catch (FsException e) {
             if (options.isService() && !volume.isAlive()) {
@@ -213,7 +218,9 @@ public final class Agent {
     private void watchSettings(Volume volume, StoreSet set, SessionThreads threads) {
         set.missing().forEach(store -> stores.awaitMissing(store, devices, host, threads));
         threads.loop("archive-settings", "cannot read the archive settings of the volume", () -> {
-            if (stores.haveChanged(volume)) {
+            ArchiveSettings latest = ArchiveSettings.read(volume);
+            set.applyTraffic(latest);
+            if (stores.needNewSession(latest)) {
                 log.info("the archive settings of the volume have changed, and hold from now on");
                 threads.renew();
             }

@@ -14,8 +14,8 @@ import org.scoutfs.archive.stores.Setting;
  * @param stageOnly only serves the programs that wait
  * @param once ends when all is done
  * @param dryRun says what it would do, and ends
- * @param copies files that are copied into each store at the same time
- * @param stages files that are staged from each store at the same time
+ * @param copies at most so many files are copied into each store at the same time
+ * @param stages at most so many files are staged from each store at the same time
  * @param intervalMs between two polls for what has changed
  * @param pollMs between two polls for programs that wait
  * @param catalogMs between two states of the catalog; 0 for none
@@ -89,7 +89,13 @@ public record AgentOptions(
                 value(Setting.RELEASE_AFTER, settings),
                 high,
                 Math.clamp(low < 0 ? high - WATER_PERCENT : low, 0, Math.max(0, high)),
-                value(Setting.KEEP, settings));
+                value(Setting.KEEP, settings),
+                !given.containsKey(Setting.KEEP) && !settings.values().containsKey(Setting.KEEP));
+    }
+
+    /** Returns how long writers wait while no room is made. */
+    long spaceWaitSeconds(ArchiveSettings settings) {
+        return value(Setting.SPACE_WAIT, settings);
     }
 
     /** Returns the default rule. */

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.AnswerService;
 import org.scoutfs.archive.ask.Answerer;
 import org.scoutfs.archive.history.HistoryAnswers;
@@ -17,6 +18,7 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.FormerOwners;
@@ -27,6 +29,7 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
@@ -68,6 +71,10 @@ final class AgentSession implements AutoCloseable {
     private final RecallWork recalls;
     private final ReleaseWork releases;
     private final StoreSteps steps;
+
+    /** Null if this agent takes no work from other hosts. */
+    private final @Nullable MoverWork mover;
+
     private final StrandedSearch stranded;
 
     /** Also if the drives are on another host: the agent there has to release, and to serve the requests. */
@@ -107,6 +114,8 @@ final class AgentSession implements AutoCloseable {
             this.recalls = new RecallWork(staging, targets, this::isLeader, devices, options, threads);
             this.releases =
                     new ReleaseWork(context, new Releaser(context, recalls::isStaging, options.dryRun()), options);
+            VolumeIndexes indexes = tasks.isEmpty() || !options.isService() ? null : volume.indexes();
+            this.mover = indexes == null ? null : new MoverWork(staging, indexes, tasks, recalls, threads);
             made = true;
         } finally {
             if (!made) {
@@ -147,7 +156,7 @@ final class AgentSession implements AutoCloseable {
      *
      * @return whether all was done; only with the option once
      */
-    boolean run() throws FsException, IOException, InterruptedException {
+    boolean run(MailboxThread asked) throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
             for (StoreTasks store : tasks) {
                 store.work().archiver().show();
@@ -162,7 +171,7 @@ final class AgentSession implements AutoCloseable {
         if (options.once()) {
             return once() && !lostStore;
         }
-        start();
+        start(asked);
         while (!threads.isEnding()) {
             // Only a caller that polls can see that a store makes no progress.
             stores.all().forEach(stores::whyDown);
@@ -193,22 +202,28 @@ final class AgentSession implements AutoCloseable {
         return lost;
     }
 
-    private void start() {
+    private void start(MailboxThread asked) throws FsException {
         String locations = (tasks.isEmpty() ? stores.all() : stores.targets(volume))
                 .stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));
         recalls.start();
-        answerUsers();
+        answerUsers(asked);
+        followSpace();
         // A pass may take hours, or fail again and again. Status and metrics need the present state meanwhile, too.
-        reports.forEach(
-                (store, report) -> threads.loop("archive-status", "cannot report to " + store.location(), () -> {
+        reports.forEach((store, report) ->
+                threads.loop("archive-status", "cannot report to " + store.location(), () -> {
                     // The store may have been mounted, or opened to others, since the start.
                     report.keepPrivate();
+                    // A status from before the lock would tell others that nobody archives.
+                    threads.pause(STATUS_MS, report::knowsRole);
                     report.save();
                     return STATUS_MS;
                 }));
         tasks.forEach(store -> store.start(tasks));
+        if (mover != null) {
+            mover.start();
+        }
         if (!tasks.isEmpty()) {
             threads.loop("archive-release", "nothing is released", this::release);
             threads.loop(
@@ -225,7 +240,16 @@ final class AgentSession implements AutoCloseable {
         });
     }
 
-    private void answerUsers() {
+    private void followSpace() throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        if (indexes != null) {
+            SpaceMarks marks = new SpaceMarks(indexes, clock);
+            OfferKeeper offers = new OfferKeeper(context, marks, tasks, releases, this::isLeader, options);
+            new SpaceWork(context, marks, offers, options, threads).start();
+        }
+    }
+
+    private void answerUsers(MailboxThread asked) {
         AgentMailbox mailbox = volume.mailbox();
         if (mailbox == null) {
             return;
@@ -238,11 +262,11 @@ final class AgentSession implements AutoCloseable {
                                 own.store().id() == store.id() && own.work().isFailing()),
                 options.defaults(stores.settings())));
         AnswerService service = new AnswerService(mailbox, answerers, clock, log::problem);
-        threads.start("archive-ask", () -> {
+        asked.run(mailbox, threads.counted("archive-ask", () -> {
             try (Workers workers = threads.workers("archive-answer", AnswerService.THREADS)) {
                 service.serve(workers, threads::isEnding);
             }
-        });
+        }));
     }
 
     private long release() throws FsException, IOException, InterruptedException {
@@ -264,7 +288,13 @@ final class AgentSession implements AutoCloseable {
             throw e;
         }
         releases.release(false);
-        return releases.isBehind() ? 0 : Math.clamp(REQUESTS_MS, options.pollMs(), pauseMs);
+        if (!releases.isBehind()) {
+            boolean urgent = context.pressure().isUrgent();
+            threads.pause(
+                    urgent ? options.pollMs() : Math.clamp(REQUESTS_MS, options.pollMs(), pauseMs),
+                    () -> context.pressure().isUrgent() != urgent);
+        }
+        return 0;
     }
 
     /** An orderly end: the packs are completed, and then the catalogs get what the volume has now. */
@@ -337,6 +367,9 @@ final class AgentSession implements AutoCloseable {
     @Override
     public void close() {
         threads.close();
+        if (mover != null) {
+            mover.leave();
+        }
         tasks.forEach(StoreTasks::stop);
         recalls.close();
         try {

@@ -12,6 +12,7 @@ import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.stores.Traffic;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -30,6 +31,9 @@ public final class AgentStores {
 
     /** The same while programs wait for the next session. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A store that was only slow is back at once. */
+    private static final long FIRST_MISSING_MS = 2000;
 
     private static final long MISSING_MS = 10_000;
 
@@ -56,7 +60,9 @@ public final class AgentStores {
     StoreSet open(Volume volume, AgentOptions options, Devices.Factory devices, Host host, AgentLog log)
             throws FsException, IOException {
         ArchiveSettings before = ArchiveSettings.read(volume);
-        long timeoutNanos = options.isService() ? openNanos : OPEN_NANOS;
+        // The first store of its kind has to load its client.
+        boolean added = !seen.ids(KnownStore.State::isUsable).containsAll(before.ids(KnownStore.State::isUsable));
+        long timeoutNanos = options.isService() ? Math.max(openNanos, added ? SERVICE_OPEN_NANOS : 0) : OPEN_NANOS;
         openNanos = REOPEN_NANOS;
         StoreOpener opener = new StoreOpener(checked(devices), host, timeoutNanos).openNamed(named, before);
         for (ArchiveStore store : opener.opened()) {
@@ -124,15 +130,16 @@ public final class AgentStores {
         }
     }
 
-    /** Whether the volume has other settings than the present session. */
-    boolean haveChanged(Volume volume) throws FsException {
-        return !essence(ArchiveSettings.read(volume)).equals(essence(seen));
+    /** Whether some settings need another session than the present one. A change of a store's traffic does not. */
+    boolean needNewSession(ArchiveSettings latest) {
+        return !essence(latest).equals(essence(seen));
     }
 
     private ArchiveSettings essence(ArchiveSettings settings) {
         return new ArchiveSettings(
                 settings.stores().stream()
                         .map(store -> namedIds.contains(store.id()) ? store.withPlace("") : store)
+                        .map(store -> store.withTraffic(Traffic.UNLIMITED))
                         .toList(),
                 settings.values(),
                 0);
@@ -144,12 +151,16 @@ public final class AgentStores {
     void awaitMissing(StoreSet.Missing store, Devices.Factory devices, Host host, SessionThreads threads) {
         host.threads().platform("archive-missing", () -> {
             try {
-                do {
+                threads.pause(FIRST_MISSING_MS);
+                while (!threads.isEnding() && !opens(store, devices)) {
                     threads.pause(MISSING_MS);
-                } while (!threads.isEnding() && !opens(store, devices));
+                }
+                long start = host.clock().nanoTime();
                 if (!threads.isEnding()) {
-                    // It may be slow, and must not be missed again.
-                    openNanos = 3 * OPEN_NANOS;
+                    // A slow store must not be missed again. But readers wait for the next session, and it may hang
+                    // anew.
+                    boolean _ = opens(store, devices);
+                    openNanos = Math.clamp(2 * (host.clock().nanoTime() - start), SERVICE_OPEN_NANOS, 3 * OPEN_NANOS);
                     threads.renew();
                 }
             } catch (InterruptedException e) {

@@ -2,12 +2,15 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.stage.BatchRecalls;
 import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.RecallQueue;
 import org.scoutfs.archive.stage.RequestedRecalls;
@@ -40,6 +43,7 @@ final class RecallWork implements AutoCloseable {
     private final AgentLog log;
     private final SessionThreads threads;
     private final Workers stages;
+    private final RecallQueue queue;
     private final ProgramRecalls programs;
     private final RequestedRecalls requests;
     private final Devices devices;
@@ -79,7 +83,7 @@ final class RecallWork implements AutoCloseable {
         this.pauseMs = options.pollMs();
         RecallQueue.Places places = new RecallQueue.Places(options.stages(), Math.max(1, options.stages() / 2));
         this.stages = threads.workers("archive-stage", places.threads(stores));
-        RecallQueue queue = new RecallQueue(staging, stages, places, devices.lane());
+        this.queue = new RecallQueue(staging, stages, places, devices.lane());
         this.programs = new ProgramRecalls(queue, options.recalls());
         this.requests = new RequestedRecalls(queue, this::servesRequests);
     }
@@ -87,6 +91,11 @@ final class RecallWork implements AutoCloseable {
     /** Whether a file is being staged just now, for a program or a request. */
     boolean isStaging(long ino) {
         return programs.isStaging(ino);
+    }
+
+    /** Stages requested files for another agent, and returns those that it has staged. */
+    Set<Long> stage(Batch batch, BooleanSupplier stop) throws FsException, InterruptedException {
+        return BatchRecalls.run(batch, queue, stop);
     }
 
     /** Serves until the session ends. */

@@ -17,6 +17,7 @@ import org.scoutfs.archive.review.ReviewPosition;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Rules;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
@@ -33,6 +34,9 @@ final class ReleaseWork {
     /** A kind of work gets so long before the others have their turns. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Between two releases for space while stage requests ask for room. */
+    private static final long DEMAND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /** Requests that wait for their files to be archived take at most a tenth of the time. */
     private static final int PAUSE_FACTOR = 10;
 
@@ -43,6 +47,7 @@ final class ReleaseWork {
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
+    private final Pressure pressure;
     private final AgedFiles aged;
     private final ReleaseWalk walk;
 
@@ -51,6 +56,15 @@ final class ReleaseWork {
 
     private long nextAgeNanos;
     private long nextSpaceNanos;
+    private long lastSpaceNanos;
+    private long nextLogNanos;
+
+    /** Whether the last release for space has stayed behind its goal. */
+    private boolean fellShort;
+
+    /** Whether the last turn has made room for programs that wait. */
+    private boolean madeRoom;
+
     private long nextReviewNanos;
     private long nextRequestsNanos;
     private long nextReportsNanos;
@@ -65,6 +79,7 @@ final class ReleaseWork {
         this.clock = context.clock();
         this.log = context.log();
         this.stop = context.stop();
+        this.pressure = context.pressure();
         this.aged = new AgedFiles(releaser, clock, policy.afterSeconds(), AgedFiles.ROOM);
         this.walk = releaser.walk();
         RuleBook book = releaser.statuses().book();
@@ -78,6 +93,8 @@ final class ReleaseWork {
         long now = clock.nanoTime();
         this.nextAgeNanos = now;
         this.nextSpaceNanos = now;
+        this.lastSpaceNanos = now;
+        this.nextLogNanos = now;
         this.nextReviewNanos = now;
         this.nextRequestsNanos = now;
         this.nextReportsNanos = now;
@@ -89,7 +106,9 @@ final class ReleaseWork {
      * @return whether files became due for a store
      */
     boolean review() throws FsException {
-        if (indexed == null || !options.once() && !indexed.review.isBehind() && !isDue(nextReviewNanos)) {
+        // A review takes locks from the hosts that write, so it is early only when the candidates are used up.
+        boolean needed = pressure.isUrgent() && fellShort;
+        if (indexed == null || !options.once() && !indexed.review.isBehind() && !needed && !isDue(nextReviewNanos)) {
             return false;
         }
         nextReviewNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.intervalMs());
@@ -107,12 +126,21 @@ final class ReleaseWork {
     boolean needsReview() throws FsException {
         return indexed != null
                 && (policy.byAge()
-                        || policy.highPercent() <= 100
+                        || policy.hasWatermarks()
                         || !indexed.book.rules().id().equals(Rules.NONE.id()));
+    }
+
+    /** Whether it is reviewing or checking files, which may then be released. Any thread. */
+    boolean isBusy() {
+        return releaser.isChecking() || indexed != null && indexed.review.isBehind();
     }
 
     /** Whether the next turn is due at once. */
     boolean isBehind() {
+        return madeRoom || isInRound();
+    }
+
+    private boolean isInRound() {
         return indexed != null
                 && (indexed.review.isBehind() || indexed.online.isInRound() || indexed.requests.isInRound());
     }
@@ -120,7 +148,8 @@ final class ReleaseWork {
     /** @param all whether everything that may go is released before this returns, and not only what is due by now */
     void release(boolean all) throws FsException, IOException {
 
-        long before = log.get(AgentCount.FILES_RELEASED);
+        long before = log.get(AgentCount.BYTES_RELEASED);
+        madeRoom = false;
         try {
             if (indexed == null) {
                 walkAged(all);
@@ -131,12 +160,14 @@ final class ReleaseWork {
                 releaseAged(indexed, all);
             }
             commit(before);
-            before = log.get(AgentCount.FILES_RELEASED);
+            before = log.get(AgentCount.BYTES_RELEASED);
             Volume.Space space = volume.space();
-            long excess = policy.excess(space);
-            if (excess > 0 && (all || isDue(nextSpaceNanos))) {
-                releaseForSpace(space, excess);
+            long excess = policy.excess(space, pressure);
+            boolean demanded = pressure.isUrgent() || pressure.isDemanded() && isDue(lastSpaceNanos + DEMAND_NANOS);
+            if (excess > 0 && (all || demanded || isDue(nextSpaceNanos))) {
+                excess -= releaseForSpace(space, excess);
             }
+            pressure.fallsShort(fellShort ? excess : 0, space.totalBytes());
         } finally {
             commit(before);
         }
@@ -148,7 +179,7 @@ final class ReleaseWork {
 
     /** What was freed can be used, and counts as free, after a commit. */
     private void commit(long releasedBefore) throws FsException {
-        if (log.get(AgentCount.FILES_RELEASED) != releasedBefore) {
+        if (log.get(AgentCount.BYTES_RELEASED) != releasedBefore) {
             volume.sync();
         }
     }
@@ -224,27 +255,44 @@ final class ReleaseWork {
         }
     }
 
-    private void releaseForSpace(Volume.Space space, long excess) throws FsException, IOException {
+    /** Returns the bytes that it has freed. */
+    private long releaseForSpace(Volume.Space space, long excess) throws FsException, IOException {
         long freed;
         if (indexed == null) {
             releaser.loadUses();
             freed = walk.releaseInOrder(policy.keepSeconds(), excess);
         } else {
             indexed.review.publish();
-            freed = indexed.online.releaseForSpace(excess);
+            freed = pressure.isDemanded() ? releaser.releaseBehindReaders() : 0;
+            boolean yields = policy.keepYields() && pressure.isUrgent() && pressure.knowsUses();
+            if (freed < excess) {
+                freed += indexed.online.releaseForSpace(excess - freed, yields ? 0 : policy.keepSeconds());
+            }
             if (options.dryRun() && freed < excess) {
                 freed += indexed.online.releaseUnreviewed(
                         ReviewPosition.read(volume).next(), excess - freed);
             }
         }
         // what is left may not go yet, or is not reviewed
-        nextSpaceNanos = clock.nanoTime() + (freed < excess && !isBehind() ? SCAN_NANOS : pauseNanos(0));
-        log.info("the data device was %d %% full, released %d of %d bytes down to %d %%%s"
+        nextSpaceNanos = clock.nanoTime() + (freed < excess && !isInRound() ? SCAN_NANOS : pauseNanos(0));
+        lastSpaceNanos = clock.nanoTime();
+        fellShort = freed < excess;
+        madeRoom = freed > 0 && pressure.isUrgent();
+        if (!pressure.isDemanded() || isDue(nextLogNanos)) {
+            nextLogNanos = clock.nanoTime() + SCAN_NANOS;
+            logRelease(space, freed, excess);
+        }
+        return freed;
+    }
+
+    private void logRelease(Volume.Space space, long freed, long excess) {
+        log.info("the data device was %d %% full%s, released %d of %d bytes%s%s"
                 .formatted(
                         space.usedPercent(),
+                        pressure.isDemanded() ? " and programs wanted more room" : "",
                         freed,
                         excess,
-                        policy.lowPercent(),
+                        space.usedPercent() > policy.lowPercent() ? " down to " + policy.lowPercent() + " %" : "",
                         freed < excess
                                 ? "; the other files are not archived yet, pinned, kept by a rule, or within --keep"
                                 : ""));

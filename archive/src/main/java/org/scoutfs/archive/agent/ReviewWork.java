@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.review.Reviewer;
 import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
@@ -24,11 +25,12 @@ final class ReviewWork {
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
+    private final Pressure pressure;
 
     /** Null: go on from the saved position. */
     private @Nullable Reviewer reviewer;
 
-    private boolean behind;
+    private volatile boolean behind;
 
     ReviewWork(ArchiveContext context, RuleBook book, AgentOptions options) {
         this.volume = context.volume();
@@ -38,6 +40,7 @@ final class ReviewWork {
         this.clock = context.clock();
         this.log = context.log();
         this.stop = context.stop();
+        this.pressure = context.pressure();
     }
 
     /**
@@ -54,7 +57,10 @@ final class ReviewWork {
         boolean more;
         do {
             more = running.step();
-        } while (more && !stop.getAsBoolean() && (options.once() || clock.nanoTime() - start < TURN_NANOS));
+        } while (more && goesOn(start));
+        while (goesOn(start) && !pressure.isUrgent() && running.count()) {
+            // Counting makes no room, so it gets only the rest of the turn.
+        }
         if (options.once()) {
             running.save();
             running.publish();
@@ -62,6 +68,10 @@ final class ReviewWork {
         reviewer = running;
         behind = more;
         return running.dueFiles() != due;
+    }
+
+    private boolean goesOn(long startNanos) {
+        return !stop.getAsBoolean() && (options.once() || clock.nanoTime() - startNanos < TURN_NANOS);
     }
 
     private Reviewer begin() throws FsException {

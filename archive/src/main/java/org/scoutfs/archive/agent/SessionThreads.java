@@ -89,8 +89,13 @@ public final class SessionThreads {
     }
 
     public void start(String name, Work work) {
+        host.threads().platform(name, counted(name, work));
+    }
+
+    /** Returns work for another thread, which has to run it. It counts as a thread of this session until it ends. */
+    Runnable counted(String name, Work work) {
         running.incrementAndGet();
-        host.threads().platform(name, () -> {
+        return () -> {
             try {
                 work.run();
             } catch (RejectedExecutionException e) {
@@ -103,7 +108,7 @@ public final class SessionThreads {
                 running.decrementAndGet();
                 signal.wake();
             }
-        });
+        };
     }
 
     /**

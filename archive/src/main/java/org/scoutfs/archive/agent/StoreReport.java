@@ -5,12 +5,16 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.report.ByteRate;
+import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.cli.system.HostName;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
@@ -26,6 +30,10 @@ final class StoreReport {
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
+    private final ByteRate archiving;
+    private final ByteRate staging;
+    private final ByteRate sending;
+    private final ByteRate receiving;
     private final ReentrantLock lock = new ReentrantLock();
     private String saved = "";
     private long savedNanos;
@@ -58,6 +66,15 @@ final class StoreReport {
         this.options = options;
         this.clock = clock;
         this.log = log;
+        this.archiving = new ByteRate(clock, () -> log.archivedBytes(store.id()));
+        this.staging = new ByteRate(clock, () -> log.get(AgentCount.BYTES_STAGED));
+        this.sending = new ByteRate(clock, store.links().up()::movedBytes);
+        this.receiving = new ByteRate(clock, store.links().down()::movedBytes);
+    }
+
+    /** Whether the agent has found out if it is the one that archives into the store. */
+    boolean knowsRole() {
+        return work == null || work.isHeld() || work.isLockedOut() || work.isFailing();
     }
 
     /** Writes the status if it has changed or is old. */
@@ -68,12 +85,22 @@ final class StoreReport {
             StorePosition own = work != null && archives ? work.history().position() : null;
             String rest =
                     cold() + more.get() + log.countLines() + log.troubles().lines(id -> id == store.id());
-            String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest;
+            String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest
+                    + store.links().up().movedBytes() + " "
+                    + store.links().down().movedBytes();
+            // Rates that only decay are no reason to write.
+            Rates rates = new Rates(archiving.sample(), staging.sample());
+            String traffic = Rates.trafficLines(sending.sample(), receiving.sample());
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
-                store.statuses().save(agent, head(archives, own == null ? store.position() : own) + rest);
+                store.statuses()
+                        .save(
+                                agent,
+                                head(archives, own == null ? store.position() : own) + rates.lines() + traffic + rest);
                 saved = essence;
                 savedNanos = clock.nanoTime();
             }
+            store.reads().save(agent);
+            store.staged().times().save(agent);
         } catch (IOException e) {
             // a store that is only read may be write-protected
             if (work != null) {
@@ -87,8 +114,20 @@ final class StoreReport {
     private String head(boolean archives, StorePosition position) {
         return String.format(
                 Locale.ROOT,
-                "time %d\npid %d\nmount %s\narchives %s\nonce %s\nposition %s\nto_try_again %d\n%s %d\n%s %s\n",
+                """
+                time %d
+                host %s
+                pid %d
+                mount %s
+                archives %s
+                once %s
+                position %s
+                to_try_again %d
+                %s %d
+                %s %s
+                """,
                 clock.wallTime().seconds(),
+                HostName.now(),
                 ProcessHandle.current().pid(),
                 options.path(),
                 archives,

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.copy.Archiver;
+import org.scoutfs.archive.copy.BatchCopies;
 import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.stage.Staging;
@@ -46,6 +49,10 @@ final class StoreTasks {
 
     private volatile long flushesDone;
     private volatile boolean mergeDue;
+
+    /** Whether programs waited for space when the last pass began. */
+    private volatile boolean hurried;
+
     private volatile BooleanSupplier copiesStop;
 
     StoreTasks(Staging staging, ArchiveStore store, Devices devices, AgentOptions options, SessionThreads threads) {
@@ -67,7 +74,7 @@ final class StoreTasks {
                         copying,
                         copies,
                         files -> devices.writer(store, files, copies, this::isHeld))
-                : new Archiver(own, store, history, copying, copies);
+                : new Archiver(own, store, history, copying, copies, threads::wake);
         this.work = new StoreWork(context, store, history, archiver);
         this.catalog = new CatalogWork(context, work, devices.states(store));
     }
@@ -89,6 +96,21 @@ final class StoreTasks {
         return work.isHeld();
     }
 
+    /**
+     * Whether another agent archives into the store, and this one could. Their lock shows that it is the same place.
+     */
+    boolean isStandingBy() {
+        return work.isLockedOut()
+                && !work.isFailing()
+                && !store.layout().needsDrives()
+                && !context.stores().isRetiring(store);
+    }
+
+    /** Copies files for the agent that archives, and returns those that have got their records. */
+    Set<Long> copy(Batch batch, Staging staging) throws FsException, IOException, InterruptedException {
+        return BatchCopies.run(batch, staging, store, copies, options.copies());
+    }
+
     /** Whether the store can be expected to do what it is asked now. */
     boolean isWorking() {
         return work.isHeld() && !work.isFailing() && !context.stores().isDown(store);
@@ -100,7 +122,10 @@ final class StoreTasks {
                 "archive-store",
                 "the store " + store.location() + " cannot be used, will try again",
                 this::archive,
-                () -> isWorking() && flushesAsked.get() != flushesDone);
+                () -> isWorking()
+                        && (flushesAsked.get() != flushesDone
+                                || work.archiver().isDue()
+                                || context.pressure().isUrgent() && !hurried));
         if (options.catalogMs() > 0) {
             String failure = "the catalog of names in " + store.location() + " is not up to date";
             threads.loop("archive-catalog", failure, () -> keepCatalog(all));
@@ -110,8 +135,9 @@ final class StoreTasks {
 
     private long archive() throws FsException, IOException, InterruptedException {
         long asked = flushesAsked.get();
+        hurried = context.pressure().isUrgent();
         try {
-            pass(asked != flushesDone);
+            pass(asked != flushesDone || hurried);
             work.succeeded();
         } catch (IOException e) {
             work.failed(e);
@@ -129,7 +155,8 @@ final class StoreTasks {
         if (work.isLockedOut() && store.storage().isRemote()) {
             return StoreWork.BUCKET_STANDBY_MS;
         }
-        return work.archiver().isBehind() ? 0 : options.intervalMs();
+        long pauseMs = hurried && isHeld() ? Math.min(options.intervalMs(), options.pollMs()) : options.intervalMs();
+        return work.archiver().isBehind() ? 0 : pauseMs;
     }
 
     /** As {@link StoreWork#pass}. */

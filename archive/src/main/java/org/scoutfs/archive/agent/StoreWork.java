@@ -124,18 +124,20 @@ final class StoreWork implements AutoCloseable {
         }
         if (lock == null) {
             boolean waited = lockedOut;
-            lockedOut = false;
             if (sharers.stream().anyMatch(other -> other.lockedOut || !other.tried && !stores.isDown(other.store))) {
+                lockedOut = false;
                 return false;
             }
             // the agent of a former volume must not keep that of the present one from the lock
+            boolean refused = false;
             try {
                 if (failing) {
                     store.checkOwner();
                 }
                 lock = store.tryLock();
-                lockedOut = lock == null;
+                refused = lock == null;
             } finally {
+                lockedOut = refused;
                 tried = true;
             }
             if (lockedOut) {
@@ -199,7 +201,10 @@ final class StoreWork implements AutoCloseable {
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;
         if (failing || review || !store.storage().isRemote()) {
             checkOwner();
-            history.checkPosition();
+            // Retire ends by taking the position away, a moment before it changes the owner.
+            if (!stores.isRetiring(store)) {
+                history.checkPosition();
+            }
         }
         if (!settingsCopied) {
             stores.settings().copyTo(store);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -44,8 +45,13 @@ public final class Archiver implements AutoCloseable {
     /** A pass begins no batch after so long, so that the store's other work has its turn while changes keep coming. */
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** With so many files in the writer, the index is not read on. Each takes some hundred bytes of memory. */
     private static final int MAX_IN_WRITER = 400_000;
+
+    /** So many batches of the index are read at once for a writer that has other hosts to keep busy. */
+    private static final int MAX_BATCHES = 32;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -70,7 +76,15 @@ public final class Archiver implements AutoCloseable {
     /** Null: go on from the saved position. */
     private @Nullable Cursor cursor;
 
-    private boolean behind;
+    private volatile boolean behind;
+
+    /** The files in the writer that can be released when they have their copies. */
+    private final Set<Long> releasable = ConcurrentHashMap.newKeySet();
+
+    /** Whether programs waited for space at the last pass, and when the waiting files were last checked for that. */
+    private boolean urgent;
+
+    private long hurriedNanos;
 
     /** How far this is, which is ahead of the saved position while a pack is not complete. */
     private static final class Cursor {
@@ -94,13 +108,24 @@ public final class Archiver implements AutoCloseable {
     /** Makes the archiver of a store in a directory or a bucket. */
     public Archiver(
             Staging staging, ArchiveStore store, History history, CopyOptions options, ExecutorService threads) {
+        this(staging, store, history, options, threads, () -> {});
+    }
+
+    /** @param wake is called when a pass has become {@linkplain #isDue due} */
+    public Archiver(
+            Staging staging,
+            ArchiveStore store,
+            History history,
+            CopyOptions options,
+            ExecutorService threads,
+            Runnable wake) {
         this(
                 staging,
                 store,
                 history,
                 options,
                 threads,
-                files -> new ObjectsWriter(staging.context(), store, files, threads, options.copies()));
+                files -> new ObjectsWriter(staging, store, files, threads, options.copies(), wake));
     }
 
     /** @param staging its context says when copies stop */
@@ -156,6 +181,7 @@ public final class Archiver implements AutoCloseable {
         try {
             Cursor at = cursor == null ? resume() : cursor;
             long start = clock.nanoTime();
+            hurry();
             boolean more;
             boolean first = true;
             do {
@@ -202,6 +228,26 @@ public final class Archiver implements AutoCloseable {
         return behind && cursor != null;
     }
 
+    /** Whether files have come back from other hosts, which the next pass takes up. Any thread. */
+    public boolean isDue() {
+        return writer.isDue();
+    }
+
+    /** Whether it copies files that can be released afterwards, or has yet to find out. Any thread. */
+    public boolean isMakingRoom() {
+        return behind || !releasable.isEmpty();
+    }
+
+    /** Pins end and stores come back, so a file that had to settle a moment ago may be needed now. */
+    private void hurry() {
+        boolean before = urgent;
+        urgent = staging.context().pressure().isUrgent();
+        if (urgent && (!before || clock.nanoTime() - hurriedNanos >= HURRY_NANOS)) {
+            hurriedNanos = clock.nanoTime();
+            pending.hurry();
+        }
+    }
+
     private Cursor resume() {
         StorePosition saved = history.position();
         saved.again().stream().filter(ino -> !pending.contains(ino)).forEach(ino -> pending.retryIn(ino, 0));
@@ -218,6 +264,7 @@ public final class Archiver implements AutoCloseable {
             writer.close();
         } finally {
             positions.reset(writer);
+            releasable.removeIf(ino -> !writer.contains(ino));
         }
     }
 
@@ -237,6 +284,15 @@ public final class Archiver implements AutoCloseable {
         if (batch.isEmpty()) {
             return false;
         }
+        for (int count = 1; !batch.isEmpty(); count++) {
+            add(at, batch);
+            batch = count < MAX_BATCHES && writer.wantsMore() ? at.index.next() : List.of();
+        }
+        collect();
+        return true;
+    }
+
+    private void add(Cursor at, List<SeqEntry> batch) throws FsException, IOException {
         at.begunSeq = batch.getLast().seq();
         long checksSeq = history.checksSeq();
         Set<Long> _ = new RecordCheck(volume, store)
@@ -244,9 +300,8 @@ public final class Archiver implements AutoCloseable {
                         .filter(entry -> entry.seq() <= checksSeq)
                         .map(SeqEntry::ino)
                         .toList());
-        archive(batch.stream().map(SeqEntry::ino).toList());
+        add(batch.stream().map(SeqEntry::ino).toList());
         at.done = batch.getLast();
-        return true;
     }
 
     /** @return whether a rescan is under way */
@@ -266,14 +321,20 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void archive(List<Long> inos) throws FsException, IOException, InterruptedException {
+        add(inos);
+        collect();
+    }
 
+    private void add(List<Long> inos) throws FsException, IOException {
         // A later change of a file that the writer has shows when it gets its record.
+        writer.changed(inos.stream().filter(writer::contains).toList());
         CopyPlanner.Plan plan = planner.plan(
                 inos.stream().distinct().filter(ino -> !writer.contains(ino)).toList());
         plan.decided().forEach(file -> take(file.ino(), file.result()));
         plan.due().forEach(file -> positions.hold(file.ino()));
+        // Attempts that fail again and again must not keep programs waiting for ever.
+        plan.releasable().stream().filter(ino -> !pending.hasFailed(ino)).forEach(releasable::add);
         writer.add(plan.due());
-        collect();
     }
 
     /** Gives the files that the writer has confirmed their records, until it has no more for now. */
@@ -304,6 +365,9 @@ public final class Archiver implements AutoCloseable {
 
     private void take(long ino, Result result) {
         positions.free(ino);
+        if (result.outcome() != Result.Outcome.IN_FLIGHT) {
+            releasable.remove(ino);
+        }
         switch (result.outcome()) {
             case ARCHIVED, CURRENT -> {
                 pending.remove(ino);

@@ -166,6 +166,11 @@ public final class Copier {
         }
 
         @Override
+        public void expect(long endPart) {
+            reader.expect(endPart);
+        }
+
+        @Override
         public MemorySegment readPart(long part, MemorySegment buffer) throws SourceException {
             try {
                 return reader.readPart(part, buffer);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Outcome;
 import org.scoutfs.archive.files.FileStatus;
@@ -16,6 +17,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -24,6 +26,9 @@ import org.scoutfs.error.FsException;
 
 /** Decides for a batch of changed files which of them one store needs now. The thread of the archiver calls it. */
 final class CopyPlanner {
+    private static final long WRITTEN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
     private final ArchiveStore store;
@@ -31,10 +36,15 @@ final class CopyPlanner {
     private final FileResults files;
     private final Settling settling;
 
-    /** The files of a batch: each is either decided or to be copied. */
-    record Plan(List<StoreWriter.Done> decided, List<StoreWriter.Item> due) {}
+    /**
+     * The files of a batch: each is either decided or to be copied.
+     *
+     * @param releasable those of the due files whose copies let them be released
+     */
+    record Plan(List<StoreWriter.Done> decided, List<StoreWriter.Item> due, List<Long> releasable) {}
 
     CopyPlanner(Staging staging, ArchiveStore store, FileResults files, Settling settling) {
+        this.context = staging.context();
         this.volume = staging.volume();
         this.stores = staging.stores();
         this.store = store;
@@ -49,12 +59,12 @@ final class CopyPlanner {
         statuses.read(inos).forEach(file -> found.put(file.ino(), file));
         Set<Long> unmarked = markExcluded(
                 inos.stream().map(found::get).filter(Objects::nonNull).toList());
-        Plan plan = new Plan(new ArrayList<>(), new ArrayList<>());
+        Plan plan = new Plan(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (long ino : inos) {
             FileStatus file = found.get(ino);
             Result result;
             try {
-                result = file == null ? unread(ino) : decide(file, unmarked.contains(ino), plan.due);
+                result = file == null ? unread(ino) : decide(file, unmarked.contains(ino), plan);
             } catch (FsException e) {
                 result = files.withFile(ino, Volume.Access.READ, _ -> {
                     throw e;
@@ -95,7 +105,7 @@ final class CopyPlanner {
     }
 
     /** Returns null after it has added the file to those that are due. */
-    private @Nullable Result decide(FileStatus file, boolean unmarked, List<StoreWriter.Item> due) throws FsException {
+    private @Nullable Result decide(FileStatus file, boolean unmarked, Plan plan) throws FsException {
         VolumeFile.State state = file.state();
         SumCheck sum = SumCheck.of(statuses.indexes() == null ? null : file.facts());
         if (!file.needsCopyIn(store) && !unmarked) {
@@ -109,15 +119,34 @@ final class CopyPlanner {
             return files.wrongSum(file.ino(), sum, refused);
         }
         sum.mark(volume, null);
-        boolean elsewhere = state.offline() > 0 && stores.all().stream().anyMatch(other -> file.current(other) != null);
         boolean recorded = ArchiveRecord.of(file.facts(), store) != null;
-        Settling.Verdict verdict = elsewhere
+        boolean releasable = isReleasable(file);
+        // The time to settle that a rule names holds.
+        boolean hurried =
+                releasable && context.pressure().isUrgent() && file.rule().settleSeconds() < 0;
+        Settling.Verdict verdict = StoreWriter.Item.isElsewhere(file, stores)
                 ? Settling.Verdict.NOW
-                : settling.decide(file.ino(), state, recorded, file.rule().settleSeconds());
+                : settling.decide(file.ino(), state, recorded, file.rule().settleSeconds(), hurried);
         if (verdict.waitNanos() > 0) {
-            return Result.waiting(verdict.waitNanos());
+            // A file that is being written is due soon after its writer has closed it.
+            boolean written =
+                    context.pressure().isUrgent() && context.pressure().isWritten(file.ino());
+            return Result.waiting(written ? Math.min(verdict.waitNanos(), WRITTEN_NANOS) : verdict.waitNanos());
         }
-        due.add(new StoreWriter.Item(file.ino(), state, !verdict.overdue(), sum.isGiven(), elsewhere));
+        plan.due.add(StoreWriter.Item.of(file, !verdict.overdue(), sum.isGiven(), stores));
+        // A file that never settles is copied again and again, and never released.
+        if (releasable && (!verdict.overdue() || !recorded && Copier.isSmall(state))) {
+            plan.releasable.add(file.ino());
+        }
         return null;
+    }
+
+    /** Whether only the lack of copies keeps a file on the data device. */
+    private boolean isReleasable(FileStatus file) {
+        return file.state().online() > 0
+                && file.rule().releases()
+                && file.ruled().pinnedUntil() <= context.nowSeconds()
+                && !context.pressure().isWritten(file.ino())
+                && file.wanted().stream().allMatch(id -> context.failureOf(id).isEmpty());
     }
 }

@@ -1,22 +1,20 @@
 package org.scoutfs.archive.copy;
 
-import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import org.scoutfs.archive.report.Tasks;
-import org.scoutfs.error.FsException;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.movers.SharedQueue;
 
 /**
- * Copies large files on all but one of the threads that copy, so that hours of one file delay no other. One thread
- * calls.
+ * Copies large files on a few of the threads that copy, and never on all, so that hours of one file delay no other. One
+ * thread calls.
  */
 final class LargeCopies {
     /** A file with more is copied here. */
@@ -24,62 +22,75 @@ final class LargeCopies {
 
     private static final int MAX_FILES = 5000;
 
+    /** Each of these files has many parts in flight. One of the slots that a link assures stays for the other files. */
+    private static final int MAX_LANES = 3;
+
+    /** Their line in the queue. */
+    static final int LINE = 1;
+
     private final ObjectCopies copies;
     private final ExecutorService threads;
+    private final SharedQueue<StoreWriter.Item> queue;
     private final Semaphore lanes;
-    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    private final Map<Long, Future<ObjectCopies.Step>> started = new LinkedHashMap<>();
+    private final Set<Long> files = new HashSet<>();
+    private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
 
-    LargeCopies(ObjectCopies copies, ExecutorService threads, int threadCount) {
+    /** A copy that has ended, with its result or its failure. */
+    record Ended(long ino, Future<ObjectCopies.Step> step) {}
+
+    LargeCopies(ObjectCopies copies, SharedQueue<StoreWriter.Item> queue, ExecutorService threads, int threadCount) {
         this.copies = copies;
+        this.queue = queue;
         this.threads = threads;
-        this.lanes = new Semaphore(Math.max(1, threadCount - 1));
+        this.lanes = new Semaphore(Math.clamp(threadCount - 1, 1, MAX_LANES));
     }
 
     boolean contains(long ino) {
-        return started.containsKey(ino);
+        return files.contains(ino);
     }
 
-    /** Starts the copy of a file if it is large and there is room. Returns whether it has. */
-    boolean start(StoreWriter.Item file) {
+    boolean isEmpty() {
+        return files.isEmpty();
+    }
+
+    /** Takes a file if it is large and there is room, and returns whether it has. The caller adds it to the line. */
+    boolean accept(StoreWriter.Item file) {
         // The holes of a file that gets a sum are hashed, too.
         long bytes = file.isSummed() ? file.state().size() : file.bytes();
-        if (bytes <= LARGE_BYTES || started.size() >= MAX_FILES) {
-            return false;
-        }
-        FutureTask<ObjectCopies.Step> task = new FutureTask<>(() -> copies.copy(file));
-        started.put(file.ino(), task);
-        queue.add(task);
-        if (lanes.tryAcquire()) {
+        return bytes > LARGE_BYTES && files.size() < MAX_FILES && files.add(file.ino());
+    }
+
+    /** Forgets a file that another host has copied. */
+    void remove(long ino) {
+        files.remove(ino);
+    }
+
+    /** Has the files of the line copied. */
+    void start() {
+        while (!queue.isEmpty(LINE) && lanes.tryAcquire()) {
             threads.execute(this::drain);
         }
-        return true;
     }
 
     private void drain() {
         do {
-            for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+            for (List<StoreWriter.Item> next = queue.take(LINE, 1); !next.isEmpty(); next = queue.take(LINE, 1)) {
+                StoreWriter.Item file = next.getFirst();
+                FutureTask<ObjectCopies.Step> task = new FutureTask<>(() -> copies.copy(file));
                 task.run();
+                ended.add(new Ended(file.ino(), task));
             }
             lanes.release();
-        } while (!queue.isEmpty() && lanes.tryAcquire());
+        } while (!queue.isEmpty(LINE) && lanes.tryAcquire());
     }
 
-    /**
-     * Returns the files whose copies have ended.
-     *
-     * @param orFirst if none has, the one that was started first
-     */
-    List<Long> ended(boolean orFirst) {
-        List<Long> ended = started.entrySet().stream()
-                .filter(copy -> copy.getValue().isDone())
-                .map(Map.Entry::getKey)
-                .toList();
-        return ended.isEmpty() && orFirst ? started.keySet().stream().limit(1).toList() : ended;
-    }
-
-    /** Waits for the copy of a file. */
-    ObjectCopies.Step take(long ino) throws FsException, IOException, InterruptedException {
-        return Tasks.await(Objects.requireNonNull(started.remove(ino)));
+    /** Takes the next copy that has ended; null if there is none. */
+    @Nullable
+    Ended next() {
+        Ended next = ended.poll();
+        if (next != null) {
+            files.remove(next.ino);
+        }
+        return next;
     }
 }

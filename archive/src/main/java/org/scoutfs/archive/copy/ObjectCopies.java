@@ -13,6 +13,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -20,6 +21,12 @@ import org.scoutfs.error.Reason;
 
 /** Copies one file into an object of its own, or reads it for a pack. All threads. */
 final class ObjectCopies {
+    /** A copy holds a part of the file, and a part of an upload. */
+    private static final long MAX_MEMORY_BYTES = 20L << 20;
+
+    /** The time of a larger file depends on how many of its parts were in flight. */
+    private static final long MAX_MEASURED_BYTES = 16L << 20;
+
     private final ArchiveStore store;
     private final Copier copier;
     private final FileResults files;
@@ -44,6 +51,20 @@ final class ObjectCopies {
     }
 
     Step copy(StoreWriter.Item item) throws FsException, IOException {
+        if (copier.isPacked(item.state())) {
+            return copyNow(item);
+        }
+        long bytes = item.bytes();
+        try (StoreLink.Slot slot = store.links().up().take(Math.min(2 * bytes, MAX_MEMORY_BYTES))) {
+            Step step = copyNow(item);
+            if (bytes <= MAX_MEASURED_BYTES && step.result != null && step.result.written() != null) {
+                slot.moved(bytes);
+            }
+            return step;
+        }
+    }
+
+    private Step copyNow(StoreWriter.Item item) throws FsException, IOException {
         if (stop.getAsBoolean()) {
             return new Step(Result.of(Outcome.STOPPED), null);
         }

@@ -17,7 +17,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.Tasks;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.stores.ArchiveContext;
@@ -25,23 +28,33 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
-import org.scoutfs.item.Item;
 
 /**
  * The writer of a store in a directory or a bucket. Files are copied on the threads of an executor, and confirmed in
  * the order in which they were added. Small ones are read many with one call, and wait until their pack is complete.
- * Large ones are copied beside the others, which do not wait for them.
+ * Large ones are copied beside the others, which do not wait for them. The agents of other hosts take a part of a
+ * backlog, and give these files their records themselves.
  */
-public final class ObjectsWriter implements StoreWriter {
+final class ObjectsWriter implements StoreWriter {
     /** How long a small file waits for others that share its pack. */
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** So many small files are read with one call. */
+    /** A group has so many files, or more until it has 512 KiB or 256 files. Its small ones are read with one call. */
     private static final int TOGETHER = 16;
+
+    private static final int GROUPS_PER_BATCH = 32;
+    private static final int GROUP_FILES = 256;
 
     /** So many groups are in flight. That limits the small files in memory. */
     private static final int GROUPS_AHEAD = 4;
 
+    /** The line in the queue of the files that are not large. */
+    private static final int LINE = 0;
+
+    /** Between two polls for the end of a large copy. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Staging staging;
     private final Volume volume;
     private final ArchiveStore store;
     private final ExecutorService threads;
@@ -50,7 +63,7 @@ public final class ObjectsWriter implements StoreWriter {
     private final LargeCopies large;
     private final Packer packer;
 
-    private final Deque<Item> waiting = new ArrayDeque<>();
+    private final SharedQueue<Item> waiting;
     private final Deque<Future<List<Started>>> groups = new ArrayDeque<>();
     private final Deque<Started> started = new ArrayDeque<>();
     private final Set<Long> inFlight = new HashSet<>();
@@ -58,28 +71,64 @@ public final class ObjectsWriter implements StoreWriter {
 
     private record Started(long ino, Future<ObjectCopies.Step> step) {}
 
-    /** @param threadCount of the executor */
-    public ObjectsWriter(
-            ArchiveContext context, ArchiveStore store, FileResults files, ExecutorService threads, int threadCount) {
+    /**
+     * @param threadCount of the executor
+     * @param wake is called when the writer has become {@linkplain #isDue due}
+     */
+    ObjectsWriter(
+            Staging staging,
+            ArchiveStore store,
+            FileResults files,
+            ExecutorService threads,
+            int threadCount,
+            Runnable wake) {
+        ArchiveContext context = staging.context();
+        this.staging = staging;
         this.volume = context.volume();
         this.store = store;
         this.threads = threads;
         this.stop = context.stop();
+        this.waiting = new SharedQueue<>(
+                context, new Job(Job.Kind.COPY, store.id()), new BatchCopies.Items(context.stores(), wake));
         this.copies = new ObjectCopies(context, store, files);
-        this.large = new LargeCopies(copies, threads, threadCount);
+        this.large = new LargeCopies(copies, waiting, threads, threadCount);
         this.packer = new Packer(store, context.clock(), PACK_NANOS);
     }
 
     @Override
-    public void add(List<Item> files) {
-        for (Item file : files) {
-            if (large.start(file)) {
-                done.add(new Done(file.ino(), Result.of(Result.Outcome.IN_FLIGHT)));
-            } else {
-                waiting.add(file);
-                inFlight.add(file.ino());
-            }
+    public void add(List<Item> files) throws FsException {
+        try {
+            files.forEach(file -> waiting.add(accept(file), file));
+            waiting.share();
+        } finally {
+            large.start();
         }
+    }
+
+    /** As {@link #add}, for files that no other host is to get. */
+    void keep(List<Item> files) {
+        files.forEach(file -> waiting.keep(accept(file), file));
+        large.start();
+    }
+
+    /** Returns the line of a new file. */
+    private int accept(Item file) {
+        if (large.accept(file)) {
+            done.add(new Done(file.ino(), Result.of(Result.Outcome.IN_FLIGHT)));
+            return LargeCopies.LINE;
+        }
+        inFlight.add(file.ino());
+        return LINE;
+    }
+
+    @Override
+    public boolean wantsMore() {
+        return waiting.wantsMore();
+    }
+
+    @Override
+    public boolean isDue() {
+        return waiting.hasReturned();
     }
 
     @Override
@@ -89,11 +138,13 @@ public final class ObjectsWriter implements StoreWriter {
 
     @Override
     public List<Done> confirmed() throws FsException, IOException, InterruptedException {
+        takeReturned();
+        waiting.share();
         while (startMore() && (done.isEmpty() || started.element().step.isDone())) {
             Started next = started.remove();
             take(next.ino, Tasks.await(next.step));
         }
-        takeLarge(false);
+        takeLarge();
         if (packer.isDue()) {
             flush();
         }
@@ -103,14 +154,36 @@ public final class ObjectsWriter implements StoreWriter {
         return results;
     }
 
+    /** Only a record shows that a file is done: it may have changed since, and the archiver has passed that over. */
+    private void takeReturned() throws FsException {
+        List<SharedQueue.Returned<Item>> returned = waiting.returned();
+        if (returned.isEmpty()) {
+            return;
+        }
+        Set<Long> current = new HashSet<>();
+        try {
+            staging.files().read(returned.stream().map(one -> one.file().ino()).toList()).stream()
+                    .filter(file -> file.current(store) != null)
+                    .forEach(file -> current.add(file.ino()));
+        } finally {
+            for (SharedQueue.Returned<Item> one : returned) {
+                if (current.contains(one.file().ino())) {
+                    large.remove(one.file().ino());
+                    done.add(new Done(one.file().ino(), Result.of(Result.Outcome.CURRENT)));
+                } else {
+                    waiting.keep(one.line(), one.file());
+                }
+            }
+            large.start();
+        }
+    }
+
     /** Returns whether a copy is in flight that ends soon, unless there are results to give first. */
     private boolean startMore() throws FsException, IOException, InterruptedException {
         if (started.isEmpty() && done.isEmpty()) {
-            while (!waiting.isEmpty() && groups.size() < GROUPS_AHEAD) {
-                List<Item> group = new ArrayList<>();
-                while (!waiting.isEmpty() && group.size() < TOGETHER) {
-                    group.add(waiting.remove());
-                }
+            while (!waiting.isEmpty(LINE) && groups.size() < GROUPS_AHEAD) {
+                waiting.share();
+                List<Item> group = nextGroup();
                 groups.add(threads.submit(() -> start(group)));
             }
             if (!groups.isEmpty()) {
@@ -118,6 +191,20 @@ public final class ObjectsWriter implements StoreWriter {
             }
         }
         return !started.isEmpty();
+    }
+
+    private List<Item> nextGroup() {
+        List<Item> group = new ArrayList<>();
+        long bytes = 0;
+        List<Item> more;
+        do {
+            more = waiting.take(LINE, TOGETHER);
+            group.addAll(more);
+            bytes += more.stream().mapToLong(Item::bytes).sum();
+        } while (more.size() == TOGETHER
+                && bytes < store.links().up().batchBytes() / GROUPS_PER_BATCH
+                && group.size() < GROUP_FILES);
+        return group;
     }
 
     private List<Started> start(List<Item> group) throws FsException {
@@ -166,9 +253,9 @@ public final class ObjectsWriter implements StoreWriter {
         }
     }
 
-    private void takeLarge(boolean waits) throws FsException, IOException, InterruptedException {
-        for (long ino : large.ended(waits)) {
-            take(ino, large.take(ino));
+    private void takeLarge() throws FsException, IOException, InterruptedException {
+        for (LargeCopies.Ended next = large.next(); next != null; next = large.next()) {
+            take(next.ino(), Tasks.await(next.step()));
         }
     }
 
@@ -179,9 +266,13 @@ public final class ObjectsWriter implements StoreWriter {
 
     @Override
     public boolean await() throws FsException, IOException, InterruptedException {
-        takeLarge(true);
+        takeLarge();
         flush();
-        return !done.isEmpty() || !inFlight.isEmpty();
+        boolean hasFiles = !inFlight.isEmpty() || !large.isEmpty();
+        if (hasFiles && done.isEmpty() && waiting.isEmpty(LINE) && started.isEmpty() && groups.isEmpty()) {
+            staging.clock().sleep(POLL_NANOS);
+        }
+        return hasFiles || !done.isEmpty();
     }
 
     /** Large copies go on. */
@@ -189,7 +280,7 @@ public final class ObjectsWriter implements StoreWriter {
     public void close() throws IOException {
         groups.forEach(group -> group.cancel(false));
         started.forEach(file -> file.step.cancel(false));
-        waiting.clear();
+        waiting.clear(LINE);
         groups.clear();
         started.clear();
         inFlight.clear();

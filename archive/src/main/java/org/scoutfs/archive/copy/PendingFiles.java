@@ -1,5 +1,6 @@
 package org.scoutfs.archive.copy;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -7,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /** Files behind the position that are not archived yet, and when each is tried again. One thread. */
@@ -20,12 +22,24 @@ final class PendingFiles {
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_DOUBLINGS = 6;
 
+    /** While programs wait for space, so many failed copies at a time are tried again after so long. */
+    private static final int HURRIED_FILES = 16;
+
+    private static final long HURRIED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final HostClock clock;
     private final SortedMap<Long, Retry> files = new TreeMap<>();
     private int failed;
 
-    /** @param failures in a row; 0 if the file only waits */
-    private record Retry(long nanos, int failures) {}
+    /**
+     * @param failures in a row; 0 if the file only waits
+     * @param failedNanos when its copy has failed; null if it has another fault, or none
+     */
+    private record Retry(long nanos, int failures, @Nullable Long failedNanos) {
+        long ageNanos(long nowNanos) {
+            return failedNanos == null ? 0 : nowNanos - failedNanos;
+        }
+    }
 
     PendingFiles(HostClock clock) {
         this.clock = clock;
@@ -55,9 +69,26 @@ final class PendingFiles {
                 .toList();
     }
 
+    boolean hasFailed(long ino) {
+        Retry retry = files.get(ino);
+        return retry != null && retry.failures > 0;
+    }
+
+    /** Makes the files due that only wait, and some whose copies have failed: their store may have room by now. */
+    void hurry() {
+        long now = clock.nanoTime();
+        files.replaceAll((_, retry) -> retry.failures == 0 ? new Retry(now, 0, null) : retry);
+        files.entrySet().stream()
+                .filter(file -> file.getValue().ageNanos(now) >= HURRIED_NANOS)
+                .sorted(Comparator.comparingLong(file -> -file.getValue().ageNanos(now)))
+                .limit(HURRIED_FILES)
+                .toList()
+                .forEach(file -> file.setValue(new Retry(now, file.getValue().failures, null)));
+    }
+
     /** Nothing is wrong with the file. */
     void retryIn(long ino, long nanos) {
-        put(ino, new Retry(clock.nanoTime() + nanos, 0));
+        put(ino, new Retry(clock.nanoTime() + nanos, 0, null));
     }
 
     /**
@@ -72,7 +103,10 @@ final class PendingFiles {
             return false;
         }
         int failures = before == null || !costly ? 0 : Math.min(before.failures, MAX_DOUBLINGS);
-        put(ino, new Retry(clock.nanoTime() + (RETRY_NANOS << failures), failures + 1));
+        put(
+                ino,
+                new Retry(
+                        clock.nanoTime() + (RETRY_NANOS << failures), failures + 1, costly ? clock.nanoTime() : null));
         return true;
     }
 

@@ -125,8 +125,7 @@ final class Records {
     }
 
     private Result counted(Written copy) {
-        log.count(AgentCount.FILES_ARCHIVED, 1);
-        log.count(AgentCount.BYTES_ARCHIVED, copy.state().size());
+        log.archived(store.id(), copy.state().size());
         return Result.of(Result.Outcome.ARCHIVED);
     }
 }

@@ -13,6 +13,9 @@ import org.scoutfs.host.HostClock;
  * next save. All threads.
  */
 final class Settling {
+    /** While programs wait for space, a file waits only so long. Its writer has closed it, or is named as one. */
+    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** Beyond so many waiting files, others are copied at once. */
     static final int MAX_WAITING = 5000;
 
@@ -75,8 +78,9 @@ final class Settling {
     /**
      * @param recorded whether the store has an earlier version
      * @param ruleSeconds what the file's rule has in the place of the option, also for its first copy; negative if none
+     * @param hurried whether programs wait for the space of the file
      */
-    Verdict decide(long ino, VolumeFile.State state, boolean recorded, long ruleSeconds) {
+    Verdict decide(long ino, VolumeFile.State state, boolean recorded, long ruleSeconds, boolean hurried) {
         if (options.once()) {
             return Verdict.ANYWAY;
         }
@@ -106,6 +110,13 @@ final class Settling {
         long age = TimeUnit.SECONDS.toNanos(
                 clock.wallTime().seconds() - state.ctime().seconds() - 1);
         long untilQuiet = quiet - Math.max(age, now - watch.stableNanos);
+        if (hurried) {
+            long exactAge = age
+                    + TimeUnit.SECONDS.toNanos(1)
+                    + clock.wallTime().nanos()
+                    - state.ctime().nanos();
+            untilQuiet = Math.min(untilQuiet, HURRIED_NANOS - Math.max(exactAge, now - watch.stableNanos));
+        }
         return untilQuiet <= 0 ? Verdict.NOW : new Verdict(Math.min(untilQuiet, untilOverdue), false);
     }
 

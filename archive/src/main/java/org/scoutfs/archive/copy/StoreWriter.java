@@ -2,7 +2,9 @@ package org.scoutfs.archive.copy;
 
 import java.io.IOException;
 import java.util.List;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
@@ -20,8 +22,21 @@ public interface StoreWriter extends AutoCloseable {
      * @param elsewhere whether it is offline, and another store has its present contents
      */
     record Item(long ino, VolumeFile.State state, boolean unchanged, boolean given, boolean elsewhere) {
+        /** Returns the item of a file as it is now. */
+        static Item of(FileStatus file, boolean unchanged, boolean given, StoreSet stores) {
+            return new Item(file.ino(), file.state(), unchanged, given, isElsewhere(file, stores));
+        }
+
+        static boolean isElsewhere(FileStatus file, StoreSet stores) {
+            return file.state().offline() > 0 && stores.all().stream().anyMatch(other -> file.current(other) != null);
+        }
+
         /** Returns its size without holes. */
         public long bytes() {
+            return bytes(state);
+        }
+
+        public static long bytes(VolumeFile.State state) {
             return Settling.copiedBytes(state.size(), state.online() + state.offline());
         }
 
@@ -41,6 +56,19 @@ public interface StoreWriter extends AutoCloseable {
     }
 
     void add(List<Item> files) throws FsException, IOException;
+
+    /** Whether other hosts would have more to do if it got more files before {@link #confirmed} is called. */
+    default boolean wantsMore() {
+        return false;
+    }
+
+    /** Whether files have come back from other hosts, for which {@link #confirmed} has to be called. Any thread. */
+    default boolean isDue() {
+        return false;
+    }
+
+    /** Learns that some of its files have changed since they were added. */
+    default void changed(List<Long> inos) throws FsException {}
 
     /** Whether a file was added and its last result was not taken yet. */
     boolean contains(long ino);

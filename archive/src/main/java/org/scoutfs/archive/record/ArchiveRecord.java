@@ -194,9 +194,10 @@ public record ArchiveRecord(
 
     /** Null if there is none, or not of a form that this version knows. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
-        if (text == null) {
-            return null;
-        }
+        return text == null ? null : ParsedRecords.get(text, ArchiveRecord::parseWords);
+    }
+
+    private static @Nullable ArchiveRecord parseWords(String text) {
         Map<String, String> words = new HashMap<>();
         for (String word : text.split(" ", -1)) {
             int at = word.indexOf('=');

@@ -3,6 +3,7 @@ package org.scoutfs.archive.record;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -58,8 +59,12 @@ public final class DamagedCopies {
     private static void mark(Volume volume, ArchiveStore store, long ino, @Nullable String value) {
         try {
             VolumeIndexes indexes = volume.indexes();
-            if (indexes != null) {
-                indexes.change(List.of(new AttributeChange(ino, markName(store.id()), value)), (_, _) -> {});
+            String name = markName(store.id());
+            // To set the same value would change the file, and the catalog would go to tape at each failed read.
+            if (indexes != null
+                    && indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
+                            .noneMatch(file -> Objects.equals(file.attribute(name), value))) {
+                indexes.change(List.of(new AttributeChange(ino, name, value)), (_, _) -> {});
             }
         } catch (FsException e) {
             // The caller reports the damage, and the next call of removeObsolete sets the mark.

@@ -3,10 +3,11 @@ package org.scoutfs.archive.release;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -17,6 +18,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.CopyAccess;
@@ -28,8 +30,9 @@ import org.scoutfs.error.FsException;
 
 /**
  * The last check before the contents of a file are only in its stores: each copy is durable, is sound, and has the
- * bytes that the file has. A warm copy is read back. A cold one is compared by the server's checksum, and no restore is
- * ordered. One thread.
+ * bytes that the file has. A warm copy is read back, but for the parts that were just staged from it. A cold one is
+ * compared by the server's checksum, and no restore is ordered. So is a warm one if its store has that setting. All
+ * threads.
  */
 final class CopyCheck {
     private static final long PART = ArchiveStore.PART_BYTES;
@@ -37,12 +40,16 @@ final class CopyCheck {
     /** How long the answer about a pack is good for its other files. */
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** So many parts ahead are examined for whether they have to be read. */
+    private static final long RUN_PARTS = 128;
+
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
-    private final Map<ArchiveStore, Inspected> last = new HashMap<>();
+    private final Map<ArchiveStore, Inspected> last = new ConcurrentHashMap<>();
 
-    private record Inspected(ObjectStorage.Info object, long nanos) {}
+    /** @param accepted whether the server's checksum stands for reading it */
+    record Inspected(ObjectStorage.Info object, boolean accepted, long nanos) {}
 
     /** When the context stops, checks end early and prove nothing. */
     CopyCheck(ArchiveContext context) {
@@ -52,56 +59,92 @@ final class CopyCheck {
     }
 
     /**
-     * Checks one copy.
+     * Checks one copy. Of a file that is partly offline it reads only the parts that are to be freed.
      *
+     * @param freed those parts, ascending; null for all that are online
+     * @return the checksums of the copy, if it has read them
      * @throws ObjectException if it is damaged, cannot be read, or cannot be made durable
      * @throws IOException if the store does not answer
      */
-    void requireSound(FileStatus file, ArchiveStore store, ArchiveRecord record, SmallReadBack read)
+    @Nullable
+    StoredObject requireSound(
+            FileStatus file,
+            ArchiveStore store,
+            ArchiveRecord record,
+            EarlyChecks early,
+            @Nullable List<VolumeFile.Range> freed)
             throws FsException, IOException {
         Copy copy = new Copy(store, record.place());
-        boolean readBack = read.isSound(copy);
-        if (!readBack) {
-            stores.run(store, () -> store.requireTrusted(record.place()));
-            readBack = !durable(store, record.place()).cold() && readBack(file, copy);
+        if (early.isSound(copy)) {
+            return null;
         }
-        if (file.isDamaged(record) && !context.isStopped()) {
-            if (!readBack) {
+        stores.run(store, () -> store.requireTrusted(record.place()));
+        Inspected object = durable(store, record.place());
+        boolean damaged = file.isDamaged(record);
+        LongPredicate reads = part -> damaged || needsReading(copy, part, object);
+        // To open a copy with one part is to read it.
+        boolean opens = !object.object.cold() && (record.size() <= PART ? reads.test(0) : damaged || !object.accepted);
+        StoredObject table = opens ? readBack(file, copy, freed, reads) : null;
+        if (damaged && !context.isStopped()) {
+            if (table == null || file.state().offline() > 0) {
                 throw new DamagedObjectException("its copy in " + store.location()
                         + " was found damaged: 'scoutfs archive verify --repair' replaces it");
             }
             DamagedCopies.clear(volume, store, file.ino());
         }
+        return table;
     }
 
-    /** Returns false if the copy has become cold. */
-    private boolean readBack(FileStatus file, Copy copy) throws FsException, IOException {
+    /** Whether a part of a warm copy has to be read back. */
+    boolean needsReading(Copy copy, long part, Inspected object) {
+        return !object.accepted
+                && !copy.store().staged().isFresh(copy.place(), part, object.object, context.nowSeconds());
+    }
+
+    /** Returns the checksums of the copy; null if it has become cold. */
+    private @Nullable StoredObject readBack(
+            FileStatus file, Copy copy, @Nullable List<VolumeFile.Range> freed, LongPredicate reads)
+            throws FsException, IOException {
         VolumeFile.State state = file.state();
         try (CopyReader object = stores.read(List.of(copy), CopyAccess.CHECK);
-                VolumeFile open = state.offline() == 0 ? null : volume.open(file.ino(), Volume.Access.READ);
                 Arena arena = Arena.ofConfined()) {
             if (object.size() != state.size()) {
                 throw new DamagedObjectException("object " + copy.place().name() + " has " + object.size()
                         + " bytes of contents, the file " + state.size());
             }
             MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
-            for (long part = object.nextStored(0);
-                    part < object.endPart() && !context.isStopped();
-                    part = object.nextStored(part + 1)) {
-                if (open == null || !isOffline(open, state, part)) {
-                    object.readPart(part, buffer);
-                }
+            long part = 0;
+            for (VolumeFile.Range range : checked(file, freed)) {
+                long end = Math.min(object.endPart(), (range.to() - 1) / PART + 1);
+                part = readParts(object, Math.max(part, range.from() / PART), end, reads, buffer);
             }
-            return true;
+            return object.table();
         } catch (ColdObjectException e) {
             last.remove(copy.store());
             stores.call(copy.store(), () -> copy.store().inspect(copy.place()));
-            return false;
+            return null;
         }
     }
 
+    /** Reads some of the stored parts of a range, and returns where the next range may begin. */
+    private long readParts(CopyReader object, long first, long end, LongPredicate reads, MemorySegment buffer)
+            throws IOException {
+        long runEnd = first;
+        for (long part = object.nextStored(first); part < end && !context.isStopped(); ) {
+            for (runEnd = Math.max(runEnd, part); runEnd < end && runEnd - part < RUN_PARTS && reads.test(runEnd); ) {
+                runEnd++;
+            }
+            if (runEnd > part) {
+                object.expect(runEnd);
+                object.readPart(part, buffer);
+            }
+            part = object.nextStored(part + 1);
+        }
+        return Math.max(first, end);
+    }
+
     /** Makes the object of the storage durable that has some contents. */
-    ObjectStorage.Info durable(ArchiveStore store, Place place) throws IOException {
+    Inspected durable(ArchiveStore store, Place place) throws IOException {
         Inspected known = last.get(store);
         Place.Part part = place.in();
         if (known != null
@@ -110,45 +153,59 @@ final class CopyCheck {
                 && part.object().equals(known.object.name())
                 && part.offset() + part.bytes() <= known.object.bytes()
                 && context.clock().nanoTime() - known.nanos < PACK_NANOS) {
-            return known.object;
+            return known;
         }
-        ObjectStorage.Info object = stores.call(store, () -> {
+        boolean accepts = stores.acceptsChecksum(store);
+        Inspected inspected = stores.call(store, () -> {
             ObjectStorage.Info found = store.inspect(place);
             store.makeDurable(found);
-            return found;
+            boolean accepted = !found.cold() && accepts && store.tables().hasWrittenChecksum(found);
+            if (!found.cold() && !accepted) {
+                store.staged().refresh(context.nowSeconds());
+            }
+            return new Inspected(found, accepted, context.clock().nanoTime());
         });
-        last.put(store, new Inspected(object, context.clock().nanoTime()));
-        return object;
+        last.put(store, inspected);
+        return inspected;
     }
 
     /** The release loses nothing of a part that is offline already. */
-    private static boolean isOffline(VolumeFile file, VolumeFile.State state, long part) throws FsException {
-        long from = part * PART;
-        long to = from + Math.min(PART, state.size() - from);
-        return file.offline(from, to).stream()
-                        .mapToLong(range -> range.to() - range.from())
-                        .sum()
-                == to - from;
+    private List<VolumeFile.Range> checked(FileStatus file, @Nullable List<VolumeFile.Range> freed) throws FsException {
+        long size = file.state().size();
+        if (file.state().offline() == 0) {
+            return List.of(new VolumeFile.Range(0, size));
+        }
+        if (freed != null) {
+            return freed;
+        }
+        try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
+            return open.online(0, size);
+        }
     }
 
     /**
      * Compares the file with the checksums of a copy. The version does not prove that they are equal: a power failure
      * can leave unsynced bytes at the version before, and the data device can damage them.
      *
+     * @param table the checksums of the copy, if they have been read
      * @return the first bytes that differ; null if none do
      */
     VolumeFile.@Nullable Range firstDifference(
-            FileStatus status, ArchiveStore store, ArchiveRecord record, SmallReadBack read)
+            FileStatus status,
+            ArchiveStore store,
+            ArchiveRecord record,
+            EarlyChecks early,
+            @Nullable StoredObject table)
             throws FsException, IOException, InterruptedException {
         // What is online of a file that is partly offline was staged from this copy.
-        if (status.state().offline() > 0 || read.isEqual(record)) {
+        if (status.state().offline() > 0 || early.isEqual(record)) {
             return null;
         }
         try (VolumeFile file = volume.open(status.ino(), Volume.Access.READ_DEVICE)) {
             // Reading what another process has released meanwhile would wait for a recall.
             return FileComparison.firstDifference(
                     file,
-                    () -> stores.call(store, () -> store.openTable(record.place())),
+                    () -> table != null ? table : stores.call(store, () -> store.openTable(record.place())),
                     record,
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {

@@ -3,8 +3,11 @@ package org.scoutfs.archive.release;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,11 @@ public final class OnlineFiles {
     /** The classes that the round by age has yet to go through. */
     private final Deque<DueFiles> round = new ArrayDeque<>();
 
+    private final RecentReads reads;
     private boolean usesLoaded;
+
+    /** A file that a program has read since its last use, and so comes later than its entry in the index. */
+    private record Read(long ino, long seconds) {}
 
     /** The entries of one {@link AgeClass} that were last used before some time, or at a time that is wrong. */
     private final class DueFiles {
@@ -79,6 +86,7 @@ public final class OnlineFiles {
         this.book = book;
         this.policy = policy;
         this.clock = clock;
+        this.reads = new RecentReads(releaser.context());
     }
 
     /** Those that have entries and may be released. */
@@ -120,26 +128,38 @@ public final class OnlineFiles {
         release(inos, this::age, Long.MAX_VALUE, _ -> true);
     }
 
+    /** The index may still list a file that was released a moment ago, and is now being staged for a reader. */
+    private static boolean isMarked(FileStatus file) {
+        return !file.facts().marks(IndexMark.Kind.ONLINE).isEmpty();
+    }
+
     private long age(Rule rule) {
         return rule.releaseAfter(policy.afterSeconds());
     }
 
-    /** Releases the least recently used files until so many bytes are free, or none is left. @return how many bytes */
-    public long releaseForSpace(long bytes) throws FsException, IOException {
-        usesLoaded = false;
+    /**
+     * Releases the least recently used files until so many bytes are free, or none is left.
+     *
+     * @param keepSeconds files that were changed, archived or staged within this time stay
+     * @return how many bytes
+     */
+    public long releaseForSpace(long bytes, long keepSeconds) throws FsException, IOException {
+        usesLoaded = keepSeconds == 0;
+        Queue<Read> later =
+                new PriorityQueue<>(Comparator.comparingLong(Read::seconds).thenComparingLong(Read::ino));
         List<DueFiles> classes = classes().stream()
-                .map(ageClass -> new DueFiles(ageClass, policy.keepSeconds()))
+                .map(ageClass -> new DueFiles(ageClass, keepSeconds))
                 .toList();
         long freed = 0;
-        for (List<Long> inos = oldest(classes);
+        for (List<Long> inos = oldest(classes, later);
                 !inos.isEmpty() && freed < bytes && !releaser.isStopped();
-                inos = oldest(classes)) {
-            freed += release(inos, _ -> policy.keepSeconds(), bytes - freed, _ -> true);
+                inos = oldest(classes, later)) {
+            freed += release(inos, _ -> keepSeconds, bytes - freed, OnlineFiles::isMarked);
         }
         return freed;
     }
 
-    private static List<Long> oldest(List<DueFiles> classes) throws FsException {
+    private List<Long> oldest(List<DueFiles> classes, Queue<Read> later) throws FsException {
         List<Long> inos = new ArrayList<>();
         while (inos.size() < BATCH) {
             DueFiles oldest = null;
@@ -151,10 +171,20 @@ public final class OnlineFiles {
                     used = first.mark().low();
                 }
             }
-            if (oldest == null) {
+            if (!later.isEmpty() && later.element().seconds < used) {
+                inos.add(later.remove().ino);
+            } else if (oldest == null) {
                 break;
+            } else {
+                long ino = oldest.read.remove().ino();
+                reads.refresh();
+                long read = reads.last(ino);
+                if (read > used) {
+                    later.add(new Read(ino, read));
+                } else {
+                    inos.add(ino);
+                }
             }
-            inos.add(oldest.read.remove().ino());
         }
         return inos;
     }

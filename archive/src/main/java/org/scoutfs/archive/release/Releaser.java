@@ -4,41 +4,38 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Stub;
-import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.RewrittenObjectException;
-import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.format.SpaceDemand;
 
 /**
  * Releases files that are due and whose present version is in all stores of their rule. Whether a file is due is
@@ -46,24 +43,36 @@ import org.scoutfs.format.IndexMark;
  * of the version. One thread.
  */
 public final class Releaser {
-    /** A file that is being executed or staged is checked again so much later. */
-    static final long IN_USE_SECONDS = 60;
-
     /** Small files with so many bytes in all are checked together. */
     private static final long BATCH_BYTES = 8 << 20;
+
+    /** Checked files with so many bytes are freed together, unless programs wait for space. */
+    private static final long FREED_BYTES = 64 << 20;
+
+    /** While programs wait for space, what was freed is committed so often. */
+    private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
     private final AgentLog log;
     private final FileStatuses statuses;
-    private final LongPredicate isStaging;
     private final boolean dryRun;
-    private final CopyCheck check;
+    private final Holds holds;
+    private final CheckResults checks;
     private final Refusals refusals;
+    private final SharedQueue<FileStatus> queue;
 
-    /** The stores that were reported as down, and have not answered since. */
-    private final Set<Long> reportedDown = new HashSet<>();
+    private long committedNanos;
+
+    /** How files that are due are released. */
+    private enum Way {
+        /** The agents of other hosts may take some. */
+        SHARED,
+        HERE,
+        /** As for {@link #releaseNamed}. */
+        NAMED
+    }
 
     /** What became of one file. */
     public enum Outcome {
@@ -114,10 +123,12 @@ public final class Releaser {
         this.stores = context.stores();
         this.log = context.log();
         this.statuses = new FileStatuses(context);
-        this.isStaging = isStaging;
         this.dryRun = dryRun;
-        this.check = new CopyCheck(context);
+        this.holds = new Holds(context, isStaging);
         this.refusals = new Refusals(context);
+        this.checks = new CheckResults(context, holds, refusals, dryRun);
+        this.queue = new SharedQueue<>(context, Job.RELEASE, new BatchReleases.Items());
+        this.committedNanos = context.clock().nanoTime();
     }
 
     /** For a volume without indexes. */
@@ -127,6 +138,15 @@ public final class Releaser {
 
     public FileStatuses statuses() {
         return statuses;
+    }
+
+    ArchiveContext context() {
+        return context;
+    }
+
+    /** Whether copies are being checked for a release. Any thread. */
+    public boolean isChecking() {
+        return checks.isChecking() || queue.hasFilesAway();
     }
 
     StoreSet stores() {
@@ -145,7 +165,7 @@ public final class Releaser {
                     stores.run(store, store.uses()::load);
                 }
             } catch (IOException e) {
-                requireOthers(e);
+                checks.requireOthers(e);
             }
         }
     }
@@ -178,7 +198,7 @@ public final class Releaser {
                     ? refusals.refuse(ino, "its attributes cannot be read", true)
                     : Result.of(Outcome.NOTHING);
         }
-        return releaseAll(List.of(file), _ -> keepSeconds, Long.MAX_VALUE, named)
+        return releaseAll(List.of(file), _ -> keepSeconds, Long.MAX_VALUE, named ? Way.NAMED : Way.HERE)
                 .getFirst();
     }
 
@@ -192,113 +212,150 @@ public final class Releaser {
      */
     public List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes)
             throws FsException, IOException {
-        return releaseAll(files, keep, bytes, false);
+        return releaseAll(files, keep, bytes, dryRun ? Way.HERE : Way.SHARED);
     }
 
-    private List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes, boolean named)
+    /** As {@link #releaseAll} for all of some files, whenever they were used, and without other hosts. */
+    List<Result> releaseHere(List<FileStatus> files) throws FsException, IOException {
+        return releaseAll(files, _ -> 0, Long.MAX_VALUE, Way.HERE);
+    }
+
+    private List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes, Way way)
             throws FsException, IOException {
         Map<Long, Result> results = new HashMap<>();
-        List<FileStatus> batch = new ArrayList<>();
-        long batchBytes = 0;
+        List<FileStatus> due = new ArrayList<>();
         int seen = 0;
         for (long dueBytes = 0; seen < files.size() && dueBytes < bytes; seen++) {
             FileStatus file = files.get(seen);
-            Result held = held(file, keep.applyAsLong(file.rule()));
+            Result held = holds.held(file, keep.applyAsLong(file.rule()));
             if (held != null || refusals.holdsFor(file)) {
                 results.put(file.ino(), held != null ? held : Result.of(Outcome.REFUSED));
                 continue;
             }
-            dueBytes += freedBlocks(file) * VolumeFile.BLOCK;
-            batch.add(file);
-            batchBytes += Math.min(BATCH_BYTES, file.state().size());
-            if (batchBytes >= BATCH_BYTES) {
-                release(batch, named, results);
-                batch.clear();
-                batchBytes = 0;
-            }
+            dueBytes += Holds.freedBlocks(file) * VolumeFile.BLOCK;
+            due.add(file);
         }
-        release(batch, named, results);
+        if (way == Way.SHARED) {
+            releaseShared(due, results);
+        } else {
+            release(batches(due), way == Way.NAMED, results);
+        }
         return files.subList(0, seen).stream()
                 .map(file -> Objects.requireNonNull(results.get(file.ino())))
                 .toList();
     }
 
-    private static long freedBlocks(FileStatus file) {
-        return file.rule().stub().freedBlocks(file.state());
+    private void releaseShared(List<FileStatus> due, Map<Long, Result> results) throws FsException, IOException {
+        try {
+            queue.runAll(
+                    due,
+                    own -> release(batches(own), false, results),
+                    released -> released.forEach(file -> results.put(file.ino(), counted(file))));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while other hosts released files");
+        }
     }
 
-    /** Returns why a file is not due, by its status alone; null if it is. */
-    private @Nullable Result held(FileStatus file, long keepSeconds) {
-        long now = context.nowSeconds();
-        if (!file.hasContents() || freedBlocks(file) == 0) {
-            return Result.of(Outcome.NOTHING);
-        }
-        if (!file.rule().releases() || keepSeconds == Rule.NEVER) {
-            return Result.of(Outcome.NEVER);
-        }
-        if (file.ruled().pinnedUntil() > now) {
-            return Result.of(Outcome.PINNED);
-        }
-        if (isStaging.test(file.ino())
-                || !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
-            return Result.kept(IN_USE_SECONDS);
-        }
-        if (!file.isInAllStores()) {
-            return Result.of(Outcome.NOT_ARCHIVED);
-        }
-        if (file.hasWrongSum()) {
-            return Result.of(Outcome.WRONG_SUM);
-        }
-        long left = keepSeconds > 0 ? file.ruled().lastUse(stores.all(), now) + keepSeconds - now : 0;
-        return left > 0 ? Result.kept(left) : heldByStore(file);
-    }
-
-    private @Nullable Result heldByStore(FileStatus file) {
-        for (long id : file.wanted()) {
-            ArchiveStore store = stores.store(id);
-            IOException down = store == null ? stores.whyMissing(id) : stores.whyDown(store);
-            if (down != null) {
-                return storeDown(id, down);
+    /** Small files are checked together, and each other file alone. */
+    private static List<List<FileStatus>> batches(List<FileStatus> files) {
+        List<List<FileStatus>> batches = new ArrayList<>();
+        List<FileStatus> small = new ArrayList<>();
+        long smallBytes = 0;
+        for (FileStatus file : files) {
+            if (!EarlyChecks.isSmall(file.state())) {
+                batches.add(List.of(file));
+                continue;
             }
-            if (store == null || file.current(store) == null) {
-                return Result.of(Outcome.NOT_ARCHIVED);
+            if (small.isEmpty() || smallBytes >= BATCH_BYTES) {
+                small = new ArrayList<>();
+                smallBytes = 0;
+                batches.add(small);
             }
+            small.add(file);
+            smallBytes += file.state().size();
         }
-        return null;
+        return batches;
     }
 
-    private Result storeDown(long store, IOException why) {
-        if (reportedDown.add(store)) {
-            log.problem("files that need a store which does not answer are not released: " + Reason.of(why));
-        }
-        return new Result(Outcome.STORE_DOWN, 0, IN_USE_SECONDS);
-    }
-
-    /** The failure of the only store ends the work. With several, files that do not need that one go on. */
-    private void requireOthers(IOException why) throws IOException {
-        if (stores.all().size() == 1
-                || why instanceof InterruptedIOException
-                        && Thread.currentThread().isInterrupted()) {
-            throw why;
-        }
-    }
-
-    private void release(List<FileStatus> batch, boolean named, Map<Long, Result> results)
+    private void release(List<List<FileStatus>> batches, boolean named, Map<Long, Result> results)
             throws FsException, IOException {
-        SmallReadBack read = new SmallReadBack();
-        if (!dryRun && !isStopped()) {
-            read.read(context, check, batch);
-        }
         List<FileStatus> checked = new ArrayList<>();
-        for (FileStatus file : batch) {
-            Result unsafe = isStopped() ? Result.kept(0) : guarded(file, () -> check(file, read, named));
-            if (unsafe == null) {
-                checked.add(file);
-            } else {
-                results.put(file.ino(), unsafe);
+        long checkedBytes = 0;
+        try (Ahead<EarlyChecks> ahead = checks.ahead(batches)) {
+            for (int i = 0; i < batches.size(); i++) {
+                List<FileStatus> batch = batches.get(i);
+                // A check that was not started ahead may take hours.
+                if (!ahead.has(i) || checkedBytes >= (context.pressure().isUrgent() ? BATCH_BYTES : FREED_BYTES)) {
+                    freeChecked(checked, results);
+                    checked.clear();
+                    checkedBytes = 0;
+                }
+                EarlyChecks early = checks.earlyChecks(ahead, i, batch);
+                for (FileStatus file : batch) {
+                    Result unsafe =
+                            isStopped() ? Result.kept(0) : guarded(file, () -> checks.check(file, early, named, null));
+                    if (unsafe == null) {
+                        checked.add(file);
+                        checkedBytes += file.state().size();
+                    } else {
+                        results.put(file.ino(), unsafe);
+                    }
+                }
             }
         }
-        free(stillDue(checked, results), results);
+        freeChecked(checked, results);
+    }
+
+    private void freeChecked(List<FileStatus> checked, Map<Long, Result> results) throws FsException, IOException {
+        if (checked.isEmpty()) {
+            return;
+        }
+        List<FileStatus> due = stillDue(checked, results);
+        free(due, results);
+        if (!due.isEmpty()
+                && context.pressure().isUrgent()
+                && context.clock().nanoTime() - committedNanos >= COMMIT_NANOS) {
+            volume.sync();
+            committedNanos = context.clock().nanoTime();
+        }
+    }
+
+    /** Releases what programs have read of the files that they are still reading, and returns the bytes. */
+    public long releaseBehindReaders() throws FsException, IOException {
+        long blocks = 0;
+        for (FileStatus file :
+                statuses.read(List.copyOf(context.pressure().uses().keySet()))) {
+            if (!EarlyChecks.isSmall(file.state()) && holds.isOnlyRead(file) && !refusals.holdsFor(file)) {
+                blocks += Objects.requireNonNull(guarded(file, () -> releaseRead(file)))
+                        .blocks();
+            }
+        }
+        return blocks * VolumeFile.BLOCK;
+    }
+
+    private Result releaseRead(FileStatus file) throws FsException, IOException, InterruptedException {
+        List<SpaceDemand.Use> readers = context.pressure().uses().getOrDefault(file.ino(), List.of());
+        try (VolumeFile open = volume.open(file.ino(), Volume.Access.WRITE)) {
+            List<VolumeFile.Range> read =
+                    ReadParts.of(open, file.state().size(), file.rule().stub(), readers);
+            Result unsafe =
+                    read.isEmpty() ? Result.of(Outcome.NOTHING) : checks.check(file, new EarlyChecks(), false, read);
+            if (unsafe != null) {
+                return unsafe;
+            }
+            FileStatus now = statuses.read(file.ino());
+            if (now == null || !now.rule().equals(file.rule()) || !holds.isOnlyRead(now)) {
+                return Result.of(Outcome.CHANGED);
+            }
+            long bytes = 0;
+            for (VolumeFile.Range range : read) {
+                open.release(file.state().version(), range);
+                bytes += range.to() - range.from();
+            }
+            log.count(AgentCount.BYTES_RELEASED, bytes);
+            return new Result(Outcome.RELEASED, bytes / VolumeFile.BLOCK, 0);
+        }
     }
 
     @FunctionalInterface
@@ -318,73 +375,13 @@ public final class Releaser {
             return switch (e.errno()) {
                 case ESTALE -> Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING);
                 case ENOENT -> Result.of(Outcome.NOTHING);
-                case ETXTBSY -> new Result(Outcome.EXECUTED, 0, IN_USE_SECONDS);
+                case ETXTBSY -> new Result(Outcome.EXECUTED, 0, Holds.IN_USE_SECONDS);
                 default -> refusals.refuse(file.ino(), Failures.line(e), true);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while " + volume.name(file.ino()) + " was checked");
         }
-    }
-
-    /** Returns null if the file may go. */
-    private @Nullable Result check(FileStatus file, SmallReadBack read, boolean named)
-            throws FsException, IOException, InterruptedException {
-        Result held = heldByStore(file);
-        Set<ObjectName> compared = new HashSet<>();
-        for (ArchiveStore store : stores.all()) {
-            if (held != null || !file.wanted().contains(store.id())) {
-                continue;
-            }
-            ArchiveRecord record = Objects.requireNonNull(file.current(store));
-            try {
-                if (dryRun) {
-                    stores.call(store, () -> store.inspect(record.place()));
-                    continue;
-                }
-                check.requireSound(file, store, record, read);
-                reportedDown.remove(store.id());
-                VolumeFile.Range differs =
-                        compared.add(record.object()) ? check.firstDifference(file, store, record, read) : null;
-                held = differs == null ? null : differs(file, differs, named);
-            } catch (ObjectException e) {
-                held = unsound(file, store, record, e);
-            } catch (IOException e) {
-                requireOthers(e);
-                held = storeDown(store.id(), e);
-            }
-        }
-        return held == null && isStopped() ? Result.kept(0) : held;
-    }
-
-    private Result unsound(FileStatus file, ArchiveStore store, ArchiveRecord record, ObjectException why) {
-        if (!dryRun) {
-            DamagedCopies.note(volume, store, record, why);
-        }
-        if (!(why instanceof UnreadableObjectException || why instanceof RewrittenObjectException)) {
-            refusals.remember(file, new Copy(store, record.place()));
-        }
-        return refusals.refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
-    }
-
-    private @Nullable Result differs(FileStatus file, VolumeFile.Range bytes, boolean named) throws FsException {
-        try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
-            if (open.state().version() != file.facts().version()) {
-                return Result.of(Outcome.CHANGED);
-            }
-        }
-        String what = "bytes %d to %d on the data device are not those that were archived at this version"
-                .formatted(bytes.from(), bytes.to() - 1);
-        if (named) {
-            log.problem(volume.name(file.ino()) + ": " + what + "; it gets the archived ones");
-            return null;
-        }
-        refusals.remember(file, null);
-        return refusals.refuse(
-                file.ino(),
-                what + ", as after a power failure or damage: to keep them, copy the file; to get the archived ones,"
-                        + " name it to 'scoutfs archive release'",
-                true);
     }
 
     /**
@@ -398,7 +395,7 @@ public final class Releaser {
             FileStatus now = latest.get(file.ino());
             Result held = now == null
                     ? Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING)
-                    : now.facts().version() != file.facts().version() ? Result.of(Outcome.CHANGED) : held(now, 0);
+                    : hasChanged(file.facts(), now.facts()) ? Result.of(Outcome.CHANGED) : holds.held(now, 0);
             if (held == null && Objects.requireNonNull(now).rule().equals(file.rule())) {
                 due.add(file);
             } else {
@@ -408,16 +405,23 @@ public final class Releaser {
         return due;
     }
 
+    /** A request to stage a file withdraws one to release it. */
+    private static boolean hasChanged(FileFacts before, FileFacts now) {
+        return now.version() != before.version()
+                || now.marks(IndexMark.Kind.RELEASE).isEmpty()
+                        && !before.marks(IndexMark.Kind.RELEASE).isEmpty();
+    }
+
     /** The volume compares each version once more. */
     private void free(List<FileStatus> files, Map<Long, Result> results) throws FsException, IOException {
         List<FileRequest.Item> small = files.stream()
                 .filter(file -> !dryRun
-                        && SmallReadBack.isSmall(file.state())
+                        && EarlyChecks.isSmall(file.state())
                         && file.rule().stub().equals(Stub.NONE))
                 .map(file -> new FileRequest.Item(file.ino(), file.facts().version(), new byte[0]))
                 .toList();
         Set<Long> together = small.size() < 2 ? Set.of() : volume.releaseFiles(small);
-        List<AttributeChange> unmarked = new ArrayList<>();
+        List<AttributeChange> marks = new ArrayList<>();
         for (FileStatus file : files) {
             Result result = together.contains(file.ino())
                     ? counted(file)
@@ -427,21 +431,23 @@ public final class Releaser {
                 // If it is staged before its next review, the old time of use must not make it due at once.
                 file.facts()
                         .marks(IndexMark.Kind.ONLINE)
-                        .forEach(mark -> unmarked.add(AttributeChange.remove(file.ino(), mark)));
+                        .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
+                // The review would change the file once more for this, and the catalog would record it again.
+                marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));
             }
         }
         RuleBook book = statuses.book();
-        if (book != null && !unmarked.isEmpty()) {
-            book.indexes().change(unmarked, book::failed);
+        if (book != null && !marks.isEmpty()) {
+            book.indexes().change(marks, book::failed);
         }
     }
 
     private Result freeAlone(FileStatus file) throws FsException {
         VolumeFile.State state = file.state();
         if (dryRun) {
-            log.plain("would release " + volume.name(file.ino()) + ", " + freedBlocks(file) * VolumeFile.BLOCK
+            log.plain("would release " + volume.name(file.ino()) + ", " + Holds.freedBlocks(file) * VolumeFile.BLOCK
                     + " bytes");
-            return new Result(Outcome.RELEASED, freedBlocks(file), 0);
+            return new Result(Outcome.RELEASED, Holds.freedBlocks(file), 0);
         }
         try (VolumeFile open = volume.open(file.ino(), Volume.Access.WRITE)) {
             if (file.rule().stub().equals(Stub.NONE)) {
@@ -455,8 +461,8 @@ public final class Releaser {
 
     private Result counted(FileStatus file) {
         log.count(AgentCount.FILES_RELEASED, 1);
-        log.count(AgentCount.BYTES_RELEASED, freedBlocks(file) * VolumeFile.BLOCK);
+        log.count(AgentCount.BYTES_RELEASED, Holds.freedBlocks(file) * VolumeFile.BLOCK);
         log.troubles().over(ArchiveTrouble.RELEASING, file.ino());
-        return new Result(Outcome.RELEASED, freedBlocks(file), 0);
+        return new Result(Outcome.RELEASED, Holds.freedBlocks(file), 0);
     }
 }

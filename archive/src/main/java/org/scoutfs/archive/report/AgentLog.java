@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.scoutfs.cli.progress.LiveLine;
 import org.scoutfs.cli.value.ByteSizes;
@@ -25,6 +26,7 @@ public final class AgentLog {
     private final LiveLine live;
     private final AgentTroubles troubles = new AgentTroubles();
     private final Map<AgentCount, LongAdder> counts = new EnumMap<>(AgentCount.class);
+    private final Map<Long, Long> archivedBytes = new ConcurrentHashMap<>();
 
     public AgentLog(PrintWriter out, PrintWriter err, boolean terminal) {
         this.out = out;
@@ -64,6 +66,18 @@ public final class AgentLog {
 
     public void count(AgentCount which, long more) {
         adder(which).add(more);
+    }
+
+    /** Counts a file that a store has got. */
+    public void archived(long store, long bytes) {
+        count(AgentCount.FILES_ARCHIVED, 1);
+        count(AgentCount.BYTES_ARCHIVED, bytes);
+        archivedBytes.merge(store, bytes, Long::sum);
+    }
+
+    /** Returns the part of {@link AgentCount#BYTES_ARCHIVED} that one store has got. */
+    public long archivedBytes(long store) {
+        return archivedBytes.getOrDefault(store, 0L);
     }
 
     public long get(AgentCount which) {

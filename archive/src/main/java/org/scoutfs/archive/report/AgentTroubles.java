@@ -54,6 +54,13 @@ public final class AgentTroubles {
         }
     }
 
+    /** Returns why a task for a store fails; empty if none does. */
+    public synchronized String failureOf(long store) {
+        return stores.getOrDefault(store, Map.of()).values().stream()
+                .findFirst()
+                .orElse("");
+    }
+
     private static String oneLine(String text) {
         return text.replace('\n', ' ').replace('\r', ' ');
     }

@@ -21,7 +21,9 @@ public enum ArchiveTrouble {
     /** Scheduled verification has stopped, or is overdue. Found in the store. */
     UNVERIFIED,
     /** Files wait for a cartridge that is not in the library, or cannot be loaded. */
-    TAPE;
+    TAPE,
+    /** The store has missed a restore, and still belongs to the former volume. Found by comparing the two. */
+    UNADOPTED;
 
     /** Completes the reason for {@link #EXPOSED}. */
     public static String exposed(String reason) {

@@ -3,6 +3,7 @@ package org.scoutfs.archive.report;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import org.scoutfs.error.FsException;
 
 /** Results of the threads of an executor. */
@@ -17,6 +18,7 @@ public final class Tasks {
             switch (e.getCause()) {
                 case FsException fs -> throw fs;
                 case IOException io -> throw io;
+                case RejectedExecutionException ending -> throw ending;
                 case null, default -> throw new IllegalStateException(e);
             }
         }

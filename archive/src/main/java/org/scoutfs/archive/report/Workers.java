@@ -1,5 +1,6 @@
 package org.scoutfs.archive.report;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,29 +14,45 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
- * A fixed number of threads with one queue. Their callers bound it. Unlike the JDK's pools, they run in simulations.
+ * Threads with one queue, which are started when tasks need them, up to some number. Their callers bound the queue.
+ * Unlike the JDK's pools, they run in simulations.
  */
 public final class Workers extends AbstractExecutorService implements AutoCloseable {
     private static final Runnable END = new FutureTask<>(() -> true);
 
+    /** So many threads stay when there is no work. */
+    private static final int IDLE_THREADS = 4;
+
     private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-    private final AtomicInteger running;
+    private final AtomicInteger running = new AtomicInteger();
+
+    /** The threads that take tasks. */
+    @GuardedBy("this")
+    private int threads;
+
+    /** The tasks that wait or run. */
+    @GuardedBy("this")
+    private int tasks;
+
+    private final String name;
     private final int count;
+    private final BiConsumer<String, Runnable> start;
     private volatile boolean shutdown;
 
     /** @param start starts a thread with a name */
     public Workers(String name, int count, BiConsumer<String, Runnable> start) {
+        this.name = name;
         this.count = count;
-        this.running = new AtomicInteger(count);
-        for (int i = 0; i < count; i++) {
-            start.accept(name + "-" + i, this::work);
-        }
+        this.start = start;
     }
 
     private void work() {
         try {
             for (Runnable task = queue.take(); !task.equals(END); task = queue.take()) {
                 task.run();
+                if (endsThread()) {
+                    return;
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -44,12 +61,31 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
         }
     }
 
+    /** Counts the end of a task, and returns whether its thread is no longer needed. */
+    private synchronized boolean endsThread() {
+        tasks--;
+        boolean ends = threads > Math.max(IDLE_THREADS, tasks);
+        threads -= ends ? 1 : 0;
+        return ends;
+    }
+
+    /** Counts a new task, and returns the number of the thread that is to be started for it; -1 if none is. */
+    private synchronized int countTask() {
+        tasks++;
+        return threads < Math.min(count, tasks) ? threads++ : -1;
+    }
+
     @Override
     public void execute(Runnable task) {
         if (shutdown) {
             throw new RejectedExecutionException("the threads are ending");
         }
+        int number = countTask();
         queue.add(task);
+        if (number >= 0) {
+            running.incrementAndGet();
+            start.accept(name + "-" + number, this::work);
+        }
     }
 
     @Override
@@ -74,7 +110,7 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
 
     @Override
     public boolean isTerminated() {
-        return running.get() == 0;
+        return shutdown && running.get() == 0;
     }
 
     /** Does not wait: a thread may be in the kernel for contents that never come. Poll {@link #isTerminated}. */

@@ -35,20 +35,34 @@ public final class StoredBytes implements AutoCloseable {
     private long partAt = -1;
 
     public StoredBytes(StoreSet stores, Choice chosen) {
+        this(stores, chosen, null);
+    }
+
+    /** @param early all its contents, if they have been read already */
+    public StoredBytes(StoreSet stores, Choice chosen, byte @Nullable [] early) {
         this.stores = stores;
-        this.copies = chosen.copies().stream()
-                .map(copy -> new Copy(copy.store(), copy.record().place()))
-                .toList();
+        this.copies = copies(chosen);
         this.size = chosen.inode().item().size();
+        if (early != null && early.length == size) {
+            part = MemorySegment.ofArray(early);
+            partAt = 0;
+        }
         List<Run> runs = chosen.inode().runs();
         this.allocated = runs != null
                 ? runs
                 : chosen.outcome() == Outcome.EXACT ? List.of(new Run(0, Math.ceilDiv(size, BLOCK))) : List.of();
     }
 
+    static List<Copy> copies(Choice chosen) {
+        return chosen.copies().stream()
+                .map(copy -> new Copy(copy.store(), copy.record().place()))
+                .toList();
+    }
+
     private CopyReader reader() throws IOException {
         if (reader == null) {
             reader = stores.read(copies, CopyAccess.EARLIER);
+            reader.expect(reader.endPart());
         }
         if (reader.size() != size) {
             throw new DamagedObjectException("its copy has " + reader.size() + " bytes, and its record says " + size);
@@ -92,7 +106,7 @@ public final class StoredBytes implements AutoCloseable {
         long at = offset;
         while (at < size) {
             long number = at / ArchiveStore.PART_BYTES;
-            long stored = reader().nextStored(number);
+            long stored = partAt == number * ArchiveStore.PART_BYTES ? number : reader().nextStored(number);
             if (stored > (size - 1) / ArchiveStore.PART_BYTES) {
                 break;
             }

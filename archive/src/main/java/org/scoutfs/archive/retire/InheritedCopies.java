@@ -1,7 +1,6 @@
 package org.scoutfs.archive.retire;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,45 +8,45 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.retire.NeededCopies.Needed;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.GivenUpObjectException;
+import org.scoutfs.archive.store.MissingObjectException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.Copy;
-import org.scoutfs.archive.stores.CopyAccess;
-import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.ListAhead;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.libc.NameText;
 
 /**
- * Gives the heir the contents of a retiring store, a group of inodes at a time. A copy that the heir has already is
- * only looked up; one that is written is read back. Then come the list of the group, and the records of its files. One
+ * Gives the heir the contents of a retiring store, a group of inodes at a time. Each copy in the heir is read back,
+ * whether it had that already or gets it now. Then come the list of the group, and the records of its files. One
  * thread.
  */
 final class InheritedCopies {
@@ -68,13 +67,12 @@ final class InheritedCopies {
     private long copied;
     private long bytes;
     private long cold;
-    private long orderedBytes;
+    private final AtomicLong orderedBytes = new AtomicLong();
 
     /** The copies of one group on their way. */
     private static final class Group implements AutoCloseable {
         final Map<String, ArchiveRecord> list;
         final Map<Long, FileFacts> files = new HashMap<>();
-        final Set<String> presentPacks = new HashSet<>();
         final Map<String, ArchiveRecord> packed = new LinkedHashMap<>();
 
         @Nullable
@@ -135,7 +133,7 @@ final class InheritedCopies {
     /** Copies what can be read now, and returns how many copies are cold. */
     long pass(NeededCopies needed) throws FsException, IOException {
         cold = 0;
-        orderedBytes = 0;
+        orderedBytes.set(0);
         needed.forEach(this::group);
         return cold;
     }
@@ -148,14 +146,10 @@ final class InheritedCopies {
                     .distinct()
                     .toList();
             statuses.facts(inos, (_, _) -> {}).forEach(file -> group.files.put(file.ino(), file));
-            for (Needed copy : copies) {
-                context.log()
-                        .progress(percent + " %: copied " + Counted.of(copied, "object") + ", "
-                                + ByteSizes.humanSpaced(bytes));
-                if (!failed.contains(Inheritance.key(copy.record())) && !find(copy, group)) {
-                    copy(copy, group);
-                }
-            }
+            List<Needed> open = copies.stream()
+                    .filter(copy -> !failed.contains(Inheritance.key(copy.record())))
+                    .toList();
+            transfer(open, new CopyTransfers(stores, store, heir, before, group.files, open), group, percent);
             finishPack(group);
             if (!locked.getAsBoolean()) {
                 throw new IOException(
@@ -164,102 +158,42 @@ final class InheritedCopies {
             if (!group.list.equals(before)) {
                 inheritance.write(number, group.list);
             }
-            for (FileFacts file : group.files.values()) {
-                record(file, group.list);
+            record(group);
+        }
+    }
+
+    private void transfer(List<Needed> copies, CopyTransfers transfers, Group group, long percent) throws IOException {
+        ListAhead<Needed, CopyTransfers.Outcome> steps = new ListAhead<>(
+                copies, transfers::bytes, copy -> transfers.transfer(copy, orderedBytes.get() < MAX_ORDERED_BYTES));
+        // The media of a drive are ordered in the order of the copies.
+        StoreLink link = store.layout().needsDrives() ? StoreLink.serial() : stores.slowestLink();
+        try (Ahead<CopyTransfers.Outcome> ahead = new Ahead<>(link, steps)) {
+            for (int i = 0; i < copies.size(); i++) {
+                context.log()
+                        .progress(percent + " %: copied " + Counted.of(copied, "object") + ", "
+                                + ByteSizes.humanSpaced(bytes));
+                CopyTransfers.Outcome early = ahead.take(i);
+                note(copies.get(i), early == null ? steps.step().run(copies.get(i)) : early, group);
             }
         }
     }
 
-    /** Returns whether the heir has these contents. The list then names them. */
-    private boolean find(Needed copy, Group group) throws IOException {
+    private void note(Needed copy, CopyTransfers.Outcome outcome, Group group) throws IOException {
         String key = Inheritance.key(copy.record());
-        FileFacts file = group.files.get(copy.record().object().ino());
-        List<ArchiveRecord> candidates = new ArrayList<>(copy.twins());
-        ArchiveRecord listed = group.list.remove(key);
-        if (listed != null) {
-            candidates.addFirst(listed);
-        }
-        for (ArchiveRecord candidate : candidates) {
-            if ((file == null || !DamagedCopies.isMarked(file, candidate)) && isPresent(candidate, group)) {
-                group.list.put(key, candidate);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean isPresent(ArchiveRecord record, Group group) throws IOException {
-        String object = record.place().object();
-        try {
-            if (!group.presentPacks.contains(object)
-                    && heir.inspect(record.place()).name().equals(object)) {
-                group.presentPacks.add(object);
-            }
-            return true;
-        } catch (ObjectException e) {
-            return false;
+        group.list.remove(key);
+        switch (outcome) {
+            case CopyTransfers.Found(ArchiveRecord record) -> group.list.put(key, record);
+            case CopyTransfers.Written(Place place) -> written(key, inHeir(copy.record(), place), group);
+            case CopyTransfers.Small(PackWriter.Encoded object) -> addToPack(copy.record(), object, group);
+            case CopyTransfers.Unreadable(IOException why) -> unreadable(copy, why);
+            case CopyTransfers.Postponed _ -> cold++;
         }
     }
 
-    private void copy(Needed needed, Group group) throws IOException {
-        ArchiveRecord record = needed.record();
-        if (orderedBytes >= MAX_ORDERED_BYTES) {
-            cold++;
-            return;
-        }
-        long ino = record.object().ino();
-        Place place;
-        try (CopyReader source = open(needed, group.files.get(ino))) {
-            if (heir.isPacked() && record.size() <= PackWriter.FILE_BYTES) {
-                addToPack(record, source, group);
-                return;
-            }
-            place = Objects.requireNonNull(new Copier(heir, () -> false).copy(ino, source, record.mtime(), null))
-                    .place();
-        } catch (Copier.SourceException e) {
-            unreadable(needed, e.why());
-            return;
-        }
-        heir.makeDurable(heir.inspect(place));
-        try (StoredObject object = heir.open(place)) {
-            object.readAll();
-        } catch (ColdObjectException e) {
-            // The server has compared its checksum, and inspect its length.
-        }
-        written(Inheritance.key(record), inHeir(record, place), group);
-    }
-
-    /** Any other store with the same contents stands in for a damaged or cold copy. */
-    private CopyReader open(Needed needed, @Nullable FileFacts file) throws Copier.SourceException {
-        List<Copy> copies = new ArrayList<>();
-        needed.places().forEach(place -> copies.add(new Copy(store, place)));
-        ArchiveRecord record = file == null ? null : ArchiveRecord.of(file, store);
-        if (file != null && record != null && needed.places().contains(record.place())) {
-            for (ArchiveStore other : stores.all()) {
-                ArchiveRecord twin = other.id() == store.id() ? null : ArchiveRecord.of(file, other);
-                if (twin != null && isTwin(record, twin)) {
-                    copies.add(new Copy(other, twin.place()));
-                }
-            }
-        }
-        try {
-            return stores.read(copies, CopyAccess.EARLIER);
-        } catch (IOException e) {
-            throw new Copier.SourceException(e);
-        }
-    }
-
-    private void addToPack(ArchiveRecord record, CopyReader source, Group group) throws IOException {
-        MemorySegment contents;
-        try {
-            contents = source.readPart(0, MemorySegment.ofArray(new byte[(int) source.size()]));
-        } catch (IOException e) {
-            throw new Copier.SourceException(e);
-        }
+    private void addToPack(ArchiveRecord record, PackWriter.Encoded object, Group group) throws IOException {
         PackWriter pack = group.pack == null ? heir.newPack(context.nowSeconds()) : group.pack;
         group.pack = pack;
-        group.packed.put(
-                Inheritance.key(record), inHeir(record, pack.add(PackWriter.encode(record.object(), contents))));
+        group.packed.put(Inheritance.key(record), inHeir(record, pack.add(object)));
         if (pack.isFull()) {
             finishPack(group);
         }
@@ -306,9 +240,10 @@ final class InheritedCopies {
             case GivenUpObjectException _ -> {}
             case ColdObjectException _ -> {
                 cold++;
-                orderedBytes += record.size();
+                orderedBytes.addAndGet(record.size());
             }
-            case ObjectException _ when !needed.kept() -> {}
+            // The prune of this store keeps nothing for the states of others.
+            case MissingObjectException _ when !needed.kept() -> {}
             case ObjectException _ -> {
                 failed.add(Inheritance.key(record));
                 context.log()
@@ -319,13 +254,29 @@ final class InheritedCopies {
         }
     }
 
-    /** Gives a file the heir's record, if it needs the contents and has no sound one there. */
-    private void record(FileFacts file, Map<String, ArchiveRecord> list) throws FsException, IOException {
-        ArchiveRecord own = ArchiveRecord.of(file, store);
-        ArchiveRecord next = own == null || !isNeeded(file, own) ? null : list.get(Inheritance.key(own));
-        if (own == null || next == null || next.equals(ArchiveRecord.of(file, heir))) {
-            return;
+    /** Gives files the heir's records, if they need the contents and have no sound copy there. */
+    private void record(Group group) throws FsException {
+        Map<FileFacts, ArchiveRecord> records = new LinkedHashMap<>();
+        List<FileRequest.Item> unchanged = new ArrayList<>();
+        for (FileFacts file : group.files.values()) {
+            ArchiveRecord own = ArchiveRecord.of(file, store);
+            ArchiveRecord next = own == null || !isNeeded(file, own) ? null : group.list.get(Inheritance.key(own));
+            if (next != null && !next.equals(ArchiveRecord.of(file, heir))) {
+                records.put(file, next);
+                if (next.version() == file.version()) {
+                    unchanged.add(new FileRequest.Item(file.ino(), file.version(), NameText.encode(next.text())));
+                }
+            }
         }
+        Set<Long> done = unchanged.isEmpty() ? Set.of() : volume.setRecords(heir.recordName(), unchanged);
+        for (Map.Entry<FileFacts, ArchiveRecord> record : records.entrySet()) {
+            if (!done.contains(record.getKey().ino())) {
+                recordAlone(record.getKey(), record.getValue());
+            }
+        }
+    }
+
+    private void recordAlone(FileFacts file, ArchiveRecord next) throws FsException {
         try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
             // A file that changes in its online blocks still needs these contents for the offline ones.
             for (int attempt = 0; !isSuperseded(file.ino(), open, next); attempt++) {

@@ -50,10 +50,18 @@ final class FileReview {
         return facts.stat().onlineBlocks() > 0 && !copies.isEmpty();
     }
 
+    /** Whether it has no copy, and its rule wants none. */
+    private boolean isInNoStore() {
+        Set<Long> named = file.rule().stores();
+        return named != null && named.isEmpty() && copies.isEmpty();
+    }
+
     /** @param currentSeconds as {@link ReviewPosition#currentSeconds} */
     List<AttributeChange> changes(List<ArchiveStore> stores, long currentSeconds) {
         replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(online(stores, currentSeconds)) : List.of());
         replace(facts.marks(Kind.EXCLUDED), exclusions());
+        changes.addAll(ContentSums.offline(facts, facts.stat().offlineBlocks()));
+        changes.addAll(ContentSums.excluded(facts, isInNoStore() ? facts.stat().onlineBlocks() : 0));
         followGateway();
         stagePinned();
         return changes;
@@ -74,7 +82,8 @@ final class FileReview {
         long ageClass = AgeClass.of(file, now);
         List<IndexMark> before = facts.marks(Kind.ONLINE);
         boolean staged = before.isEmpty()
-                ? ageClass != AgeClass.STUB && archivedSeconds() < currentSeconds - LAG_SECONDS
+                ? ageClass != AgeClass.STUB
+                        && (facts.stat().offlineBlocks() > 0 || archivedSeconds() < currentSeconds - LAG_SECONDS)
                 : before.getFirst().high() == AgeClass.STUB && ageClass != AgeClass.STUB;
         return new IndexMark(Kind.ONLINE, ageClass, staged ? now : file.lastUse(stores, now));
     }

@@ -51,6 +51,12 @@ public final class Reviewer {
 
     private @Nullable Marked sweep;
     private Marked nextPin = Marked.first(IndexMark.Kind.PIN, 0);
+    /** The next file that an earlier release has reviewed without counting it; null if there is none. */
+    private @Nullable SeqEntry uncounted;
+
+    /** The files of later transactions are counted by this review. */
+    private final long lastUncountedSeq;
+
     private boolean hasMarked;
     private long due;
 
@@ -66,6 +72,8 @@ public final class Reviewer {
         this.next = saved.next();
         this.markedBy = saved.rules();
         this.currentSeconds = saved.currentSeconds();
+        this.uncounted = saved.summed().equals(next) ? null : saved.summed();
+        this.lastUncountedSeq = next.seq();
         this.savedNanos = clock.nanoTime();
         pins.putIntoCatalog();
     }
@@ -87,10 +95,48 @@ public final class Reviewer {
         return more || !entries.isEmpty();
     }
 
+    /**
+     * Adds a batch of the files that an earlier release has reviewed to the {@link ContentSums}.
+     *
+     * @return whether there may be more
+     */
+    public boolean count() throws FsException {
+        if (uncounted == null) {
+            return false;
+        }
+        List<SeqEntry> batch = indexes.changedInodes(uncounted, BATCH).stream()
+                .filter(entry -> entry.seq() <= lastUncountedSeq)
+                .toList();
+        if (batch.isEmpty()) {
+            uncounted = null;
+            showSums();
+            return false;
+        }
+        review(files(batch));
+        uncounted = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
+        unsaved = true;
+        return true;
+    }
+
+    /** Lets a status show the sums, now that all files may have been counted. */
+    private void showSums() throws FsException {
+        publish();
+        unsaved = true;
+        save();
+    }
+
+    private static List<Long> files(List<SeqEntry> entries) {
+        return entries.stream()
+                .map(SeqEntry::ino)
+                .filter(ino -> ino != Volume.ROOT)
+                .toList();
+    }
+
     /** Writes the position, if it has moved past anything but the root. */
     public void save() throws FsException {
         if (unsaved) {
-            new ReviewPosition(next, markedBy, currentSeconds).write(volume, indexes);
+            new ReviewPosition(next, markedBy, currentSeconds, uncounted == null ? next : uncounted)
+                    .write(volume, indexes);
             unsaved = false;
             savedNanos = clock.nanoTime();
         }
@@ -141,13 +187,14 @@ public final class Reviewer {
         long now = clock.wallTime().seconds();
         List<SeqEntry> batch = indexes.changedInodes(next, BATCH);
         if (batch.isEmpty()) {
+            boolean first = currentSeconds == 0;
             currentSeconds = now;
+            if (first) {
+                showSums();
+            }
             return false;
         }
-        List<Long> inos = batch.stream()
-                .map(SeqEntry::ino)
-                .filter(ino -> ino != Volume.ROOT)
-                .toList();
+        List<Long> inos = files(batch);
         review(inos);
         next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
         unsaved |= !inos.isEmpty();

@@ -36,7 +36,7 @@ public final class BulkStage implements AutoCloseable {
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
-    private static final RecallQueue.Places PLACES = new RecallQueue.Places(0, 8);
+    private static final RecallQueue.Places PLACES = new RecallQueue.Places(0, 32);
     private static final int MAX_ROUNDS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 

@@ -15,6 +15,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.format.Marks;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -22,9 +23,10 @@ import org.scoutfs.host.HostClock;
  * stage request in the volume, from its own host as from the others. All threads.
  */
 final class LoadRequests {
-    /** The second number of the request for a program that waits. It sorts before the user's other requests. */
-    static final long PROGRAM = 0;
+    /** The mark with the offset at which a program waits. It comes and goes with that program's request. */
+    static final String AWAITED_BYTE = Marks.PLAIN + "awaited";
 
+    static final long PROGRAM = IndexMark.AWAITED;
     static final long NO_PROGRAM = 1;
 
     private static final int MAX_ASKED = 2_000_000;
@@ -46,11 +48,18 @@ final class LoadRequests {
     /**
      * Puts a file into the queue unless it is there.
      *
+     * @param awaitedByte where a program waits; -1 if none does
      * @return whether it has changed a mark
      * @throws DamagedObjectException if the last request for it was given up; the next call asks again
      */
-    boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
-        return request(indexes, ino, mark, asked, asked::remove);
+    boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte)
+            throws FsException, IOException {
+        return request(indexes, ino, mark, awaitedByte, asked, asked::remove);
+    }
+
+    /** Returns the offset in the value of {@link #AWAITED_BYTE}; -1 if there is none. */
+    static long awaitedByte(@Nullable String value) {
+        return value != null && value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
     }
 
     /**
@@ -64,11 +73,16 @@ final class LoadRequests {
             dayNanos = clock.nanoTime();
             askedToday.clear();
         }
-        request(indexes, ino, mark, askedToday, askedToday::contains);
+        request(indexes, ino, mark, -1, askedToday, askedToday::contains);
     }
 
     private static boolean request(
-            @Nullable VolumeIndexes indexes, long ino, IndexMark mark, Set<Long> asked, LongPredicate failureCounts)
+            @Nullable VolumeIndexes indexes,
+            long ino,
+            IndexMark mark,
+            long awaitedByte,
+            Set<Long> asked,
+            LongPredicate failureCounts)
             throws FsException, IOException {
         if (indexes == null) {
             throw new FsException(Errno.EOPNOTSUPP, "files come from tape only into a volume of format version 2");
@@ -76,7 +90,10 @@ final class LoadRequests {
         for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));
-            if (marks.isEmpty() && failure != null && isOfStaging(failure) && failureCounts.test(ino)) {
+            // A program needs only a part at a time.
+            boolean holds =
+                    failure != null && isOfStaging(failure) && (awaitedByte < 0 || failure != FailureMark.TOO_LARGE);
+            if (marks.isEmpty() && failure != null && holds && failureCounts.test(ino)) {
                 throw new DamagedObjectException(
                         "the agent with the tape drives has given it up, and its log says more: " + failure.text());
             }
@@ -87,7 +104,11 @@ final class LoadRequests {
             boolean queued = marks.stream().anyMatch(other -> mark.low() != PROGRAM || other.low() == PROGRAM);
             if (!queued && OfflineFile.isOffline(file)) {
                 indexes.change(
-                        List.of(AttributeChange.remove(ino, FailureMark.NAME), AttributeChange.add(ino, mark)),
+                        List.of(
+                                AttributeChange.remove(ino, FailureMark.NAME),
+                                new AttributeChange(
+                                        ino, AWAITED_BYTE, awaitedByte < 0 ? null : Long.toString(awaitedByte)),
+                                AttributeChange.add(ino, mark)),
                         VolumeIndexes.Failed.THROW);
                 return true;
             }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
@@ -50,6 +51,9 @@ public final class ProgramRecalls {
     /** The files that wait for a restore from cold storage, or for their medium. */
     private final Set<Long> cold = ConcurrentHashMap.newKeySet();
 
+    /** Where programs waited when their files were given to the queue. */
+    private final Map<Long, Long> awaitedBytes = new ConcurrentHashMap<>();
+
     private final AtomicLong turns = new AtomicLong();
     private long nextAdviceNanos;
 
@@ -60,7 +64,7 @@ public final class ProgramRecalls {
         this.volume = staging.volume;
         this.log = staging.log;
         this.recalls = recalls;
-        this.readAhead = new ReadAhead(staging, this::isStaging);
+        this.readAhead = new ReadAhead(queue, this::isStaging);
         this.nextAdviceNanos = staging.clock.nanoTime();
     }
 
@@ -131,11 +135,11 @@ public final class ProgramRecalls {
                 refuse(ino);
             } else if (queue.recalls() < MAX_FILES || queue.waiting(uid, RecallQueue.Priority.PROGRAM) < USER_FILES) {
                 turns.incrementAndGet();
-                queue.recall(
-                        file == null ? OfflineFile.unknown(ino) : staging.offline(file),
-                        wait.getValue(),
-                        uid,
-                        listener);
+                awaitedBytes.put(ino, wait.getValue());
+                OfflineFile offline = file == null ? OfflineFile.unknown(ino) : staging.offline(file);
+                if (!queue.recall(offline, wait.getValue(), uid, listener)) {
+                    awaitedBytes.remove(ino);
+                }
             }
         }
     }
@@ -184,6 +188,7 @@ public final class ProgramRecalls {
             } catch (FsException e) {
                 putOff(ino, Failures.line(e));
             } finally {
+                awaitedBytes.remove(ino);
                 turns.incrementAndGet();
             }
         }
@@ -191,9 +196,13 @@ public final class ProgramRecalls {
 
     private void settle(long ino, int uid, RecallResult result) throws FsException {
         if (result instanceof RecallResult.Later later) {
+            Pressure pressure = staging.context().pressure();
             String problem = later.problem();
-            if (problem != null) {
+            if (problem != null && !(later.lacksRoom() && pressure.expectsRoom())) {
                 putOff(ino, problem);
+            }
+            if (later.lacksRoom() && pressure.hasTimedOut()) {
+                log.count(AgentCount.WAITS_FAILED, volume.failWaitingWrites(ino));
             }
             return;
         }
@@ -218,7 +227,8 @@ public final class ProgramRecalls {
         VolumeIndexes indexes = staging.indexes();
         IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), LoadRequests.PROGRAM);
         try {
-            if (staging.loadRequests.request(indexes, ino, mark) && indexes != null) {
+            if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))
+                    && indexes != null) {
                 IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
                 List<Long> neighbours = recalls ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
                 indexes.change(

@@ -7,22 +7,27 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /**
- * A trick: a program that walks through small files finds the next ones online, which saves {@code grep -r} a request
- * for each file ({@code bench/recall.sh}). All threads.
+ * A trick: a program that walks through files finds the next ones online. That saves {@code grep -r} a request for each
+ * small file ({@code bench/recall.sh}), and keeps many larger files in flight ({@code bench/far.sh}). All threads.
  *
  * <p>A user's first recall in a directory or pack brings that file alone. The next one brings four more, and each after
  * it twice as many. These are the offline files that follow in a listing of the directory, then those that precede, and
  * then the same owner's files with the next inode numbers, which is how the next directories of a copied tree are
- * numbered. A program that reads in another order misses more often, and so has the whole directory soon.
+ * numbered. A program that reads in another order misses more often, and so has the whole directory soon. If room is
+ * short, files are released again at once. So a file that has just come is then not read ahead again.
  */
 final class ReadAhead {
     private static final int FIRST_FILES = 4;
@@ -45,9 +50,17 @@ final class ReadAhead {
 
     private static final int LOADED_FACTOR = 16;
 
+    /** Files that are staged one by one are read ahead if they have at most so many bytes, each and in all. */
+    private static final long MAX_SINGLE_BYTES = 64 << 20;
+
+    private static final long MAX_SINGLES_BYTES = 512 << 20;
+
     private static final int MAX_WALKS = 4096;
+    private static final int MAX_RECENT_FILES = 16_384;
+    private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final int GROUP_INODES = 1024;
 
+    private final RecallQueue queue;
     private final Staging staging;
     private final LongPredicate isStaging;
     private final Set<Long> inFlight = ConcurrentHashMap.newKeySet();
@@ -56,14 +69,19 @@ final class ReadAhead {
     @GuardedBy("this")
     private final Map<Area, Walk> walks = new LinkedHashMap<>();
 
+    /** When small files were recalled or read ahead, the earliest first. */
+    @GuardedBy("this")
+    private final SequencedMap<Long, Long> recent = new LinkedHashMap<>();
+
     /** Where a user reads: a directory's number, or packs. */
     private record Area(int uid, String name) {}
 
     private record Walk(int files, long nanos) {}
 
     /** @param isStaging the files that other work has taken up */
-    ReadAhead(Staging staging, LongPredicate isStaging) {
-        this.staging = staging;
+    ReadAhead(RecallQueue queue, LongPredicate isStaging) {
+        this.queue = queue;
+        this.staging = queue.staging();
         this.isStaging = isStaging;
     }
 
@@ -72,7 +90,7 @@ final class ReadAhead {
         return inFlight.contains(ino);
     }
 
-    /** Stages a file that a user waits for together with its neighbours, or does nothing. */
+    /** Stages a small file that a user waits for together with its neighbours, or starts those of a larger one. */
     void recall(long ino, int uid) throws FsException {
         VolumeIndexes indexes = staging.indexes();
         List<FileFacts> found = indexes == null ? List.of() : indexes.facts(List.of(ino), true, (_, _) -> {});
@@ -81,20 +99,71 @@ final class ReadAhead {
         }
         FileFacts facts = found.getFirst();
         OfflineFile wanted = staging.offline(facts);
-        if (staging.small.plan(List.of(wanted)).batches().isEmpty()) {
+        if (!isBatched(wanted)) {
+            if (isSingle(wanted)) {
+                startSingles(indexes, facts, wanted, uid);
+            }
             return;
         }
+        remember(List.of(wanted));
         int window = grow(WALK_NANOS, areas(uid, facts, wanted));
-        List<OfflineFile> files = window == 0 ? List.of() : neighbours(indexes, facts, window, MAX_BYTES);
-        if (files.isEmpty()
-                || !staging.space.isAmple(
-                        files.stream().mapToLong(OfflineFile::bytes).sum())) {
-            return;
+        List<OfflineFile> files = window == 0 ? List.of() : smallNeighbours(indexes, facts, window, MAX_BYTES);
+        if (files.stream().anyMatch(this::isRecent) && !staging.space.isAmple(MAX_BYTES)) {
+            files = files.stream().filter(file -> !isRecent(file)).toList();
         }
+        long room = staging.space.fitAhead(
+                files.stream().mapToLong(OfflineFile::bytes).sum());
         List<OfflineFile> all = new ArrayList<>(List.of(wanted));
-        // Other work may have taken a neighbour up while the mount was asked.
-        files.stream().filter(file -> !isStaging.test(file.ino())).forEach(all::add);
-        stage(batches(all));
+        for (OfflineFile file : files) {
+            room -= file.bytes();
+            // Other work may have taken a neighbour up while the mount was asked.
+            if (room >= 0 && !isStaging.test(file.ino())) {
+                all.add(file);
+            }
+        }
+        if (all.size() > 1) {
+            List<List<OfflineFile>> batches = batches(all);
+            batches.forEach(this::remember);
+            stage(batches);
+        }
+    }
+
+    private synchronized void remember(List<OfflineFile> files) {
+        long now = staging.clock.nanoTime();
+        for (OfflineFile file : files) {
+            recent.putLast(file.ino(), now);
+        }
+        while (recent.size() > MAX_RECENT_FILES) {
+            recent.pollFirstEntry();
+        }
+    }
+
+    private synchronized boolean isRecent(OfflineFile file) {
+        Long nanos = recent.get(file.ino());
+        return nanos != null && staging.clock.nanoTime() - nanos < RECENT_NANOS;
+    }
+
+    private static boolean isBatched(OfflineFile file) {
+        return file.simple() && file.copies().stream().anyMatch(copy -> SmallObjects.isGrouped(copy.place()));
+    }
+
+    private static boolean isSingle(OfflineFile file) {
+        return file.bytes() > PackWriter.FILE_BYTES
+                && file.bytes() <= MAX_SINGLE_BYTES
+                && file.copies().stream()
+                        .anyMatch(copy -> !copy.store().layout().needsDrives());
+    }
+
+    /** The window has twice the bytes of the wanted file for each of its files, and only room that is ample. */
+    private void startSingles(VolumeIndexes indexes, FileFacts facts, OfflineFile wanted, int uid) throws FsException {
+        int window = grow(WALK_NANOS, areas(uid, facts, wanted).subList(0, 1));
+        long room = Math.min(MAX_SINGLES_BYTES, 2L * window * wanted.bytes());
+        while (room > 0 && !staging.space.isAmple(room)) {
+            room = room > wanted.bytes() ? room / 2 : 0;
+        }
+        if (room > 0) {
+            queue.readAhead(neighbours(indexes, facts, window, room, ReadAhead::isSingle), uid);
+        }
     }
 
     /** The neighbours in its archive that are to be requested with a file whose medium has to be loaded. */
@@ -108,7 +177,7 @@ final class ReadAhead {
         int window = wanted.simple() ? LOADED_FACTOR * grow(LOADED_WALK_NANOS, areas(uid, facts, wanted)) : 0;
         List<OfflineFile> files = window == 0
                 ? List.of()
-                : neighbours(indexes, facts, Math.min(MAX_FILES, window), LOADED_FACTOR * MAX_BYTES).stream()
+                : smallNeighbours(indexes, facts, Math.min(MAX_FILES, window), LOADED_FACTOR * MAX_BYTES).stream()
                         .filter(file -> file.objects().equals(wanted.objects()))
                         .toList();
         return staging.space.isAmple(
@@ -141,8 +210,14 @@ final class ReadAhead {
         return files;
     }
 
+    private List<OfflineFile> smallNeighbours(VolumeIndexes indexes, FileFacts of, int window, long maxBytes)
+            throws FsException {
+        return neighbours(indexes, of, window, Math.min(maxBytes, window * BYTES_PER_FILE), OfflineFile::simple);
+    }
+
     /** In the order in which they are expected to be read. */
-    private List<OfflineFile> neighbours(VolumeIndexes indexes, FileFacts of, int window, long maxBytes)
+    private List<OfflineFile> neighbours(
+            VolumeIndexes indexes, FileFacts of, int window, long maxBytes, Predicate<OfflineFile> kind)
             throws FsException {
         Set<Long> siblings = new LinkedHashSet<>(staging.volume.offlineSiblings(of.ino(), window));
         Set<Long> inos = new LinkedHashSet<>(siblings);
@@ -155,12 +230,12 @@ final class ReadAhead {
         }
         inos.removeIf(isStaging::test);
         List<OfflineFile> files = new ArrayList<>();
-        long room = Math.min(maxBytes, window * BYTES_PER_FILE);
+        long room = maxBytes;
         for (FileFacts facts : indexes.facts(List.copyOf(inos), false, (_, _) -> {})) {
             OfflineFile file = staging.offline(facts);
             boolean related = siblings.contains(file.ino())
                     || facts.stat().uid() == of.stat().uid();
-            if (related && file.simple() && file.bytes() <= room) {
+            if (related && kind.test(file) && file.bytes() <= room) {
                 room -= file.bytes();
                 files.add(file);
             }

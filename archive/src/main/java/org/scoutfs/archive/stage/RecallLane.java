@@ -32,4 +32,15 @@ public interface RecallLane {
      * @return false if it does not take the file
      */
     boolean add(OfflineFile file, @Nullable UnloadedException next, boolean awaited) throws IOException;
+
+    /** The room for staging at one moment. */
+    @FunctionalInterface
+    interface Room {
+        /**
+         * Returns whether a file can be begun, and demands room for it if not.
+         *
+         * @param program whether a program waits for it, which needs only a part at a time
+         */
+        boolean fits(long bytes, boolean program);
+    }
 }

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.stage.Recaller.Piece;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.CopyAccess;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.transfer.Awaited;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.error.FsException;
 
 /**
@@ -31,19 +34,33 @@ import org.scoutfs.error.FsException;
  * <p>Each store has a lane with so many places for programs, and so many for requests. A piece of work takes a place in
  * the lane of the best store that has its files. So a store that hangs holds up only the files that no other store has,
  * and no program waits behind a request. Within a lane users take turns, a slice or a batch at a time.
+ *
+ * <p>A few places of each kind are always there. The others are for small pieces, and need a slot of the store's link.
  */
 public final class RecallQueue {
     private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** A larger file has parts in flight instead. */
+    private static final long MAX_EXTRA_BYTES = 2L * ArchiveStore.PART_BYTES;
+
+    private static final Listener NOBODY = (_, _, _) -> {};
 
     private final Staging staging;
     private final StoreSet stores;
     private final Recaller recaller;
+    /** It orders no restores, since nobody has asked for its files. */
+    private final Recaller aheadRecaller;
+
     private final Executor threads;
     private final Places places;
     private final RecallLane loading;
     private final Map<Priority, Backoff<Long>> retries;
+
+    /** The files that programs wait for, and for which room is being made. */
+    private final Backoff<Long> lackingRoom;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -60,15 +77,24 @@ public final class RecallQueue {
 
     /** For whom a file is staged. */
     enum Priority {
-        PROGRAM,
-        REQUEST
+        PROGRAM(8),
+        /** A program is expected to read it next. */
+        AHEAD(2),
+        REQUEST(4);
+
+        /** So many places of a lane need no slot. */
+        final int assured;
+
+        Priority(int assured) {
+            this.assured = assured;
+        }
     }
 
-    /** How many pieces of each priority run at the same time in the lane of one store. */
+    /** How many pieces run in the lane of one store at most. Read-ahead has as many places as requests. */
     public record Places(int programs, int requests) {
         /** Returns how many threads the queue can keep busy. */
         public int threads(StoreSet stores) {
-            return (programs + requests) * Math.max(1, stores.all().size());
+            return (programs + 2 * requests) * Math.max(1, stores.all().size());
         }
     }
 
@@ -96,7 +122,7 @@ public final class RecallQueue {
 
     private record Lane(long store, Priority priority) {}
 
-    private record Running(Queued queued, Lane lane) {}
+    private record Running(Queued queued, Lane lane, StoreLink.@Nullable Slot slot) {}
 
     /**
      * @param threads has {@link Places#threads}
@@ -106,12 +132,16 @@ public final class RecallQueue {
         this.staging = staging;
         this.stores = staging.stores();
         this.recaller = new Recaller(staging);
+        this.aheadRecaller = new Recaller(new Staging(staging, CopyAccess.CHECK));
         this.threads = threads;
         this.places = places;
         this.loading = loading;
+        this.lackingRoom = new Backoff<>(staging.clock, ROOM_RETRY_NANOS, ROOM_RETRY_NANOS);
         this.retries = Map.of(
                 Priority.PROGRAM,
                 new Backoff<>(staging.clock, PROGRAM_RETRY_NANOS, PROGRAM_RETRY_NANOS),
+                Priority.AHEAD,
+                new Backoff<>(staging.clock, MAX_RETRY_NANOS, MAX_RETRY_NANOS),
                 Priority.REQUEST,
                 new Backoff<>(staging.clock, FIRST_RETRY_NANOS, MAX_RETRY_NANOS));
     }
@@ -142,6 +172,7 @@ public final class RecallQueue {
     boolean takesRequest(long ino, boolean awaited) {
         return !loading.has(ino, awaited)
                 && !contains(ino)
+                && !lackingRoom.isPaused(ino)
                 && !retries(Priority.REQUEST).isPaused(ino);
     }
 
@@ -160,14 +191,34 @@ public final class RecallQueue {
         if (job != null) {
             job.want(offset);
         }
-        return job == null && !retries(Priority.PROGRAM).isPaused(ino);
+        return job == null
+                && !lackingRoom.isPaused(ino)
+                && !retries(Priority.PROGRAM).isPaused(ino);
     }
 
-    /** Adds a file that a program waits for at an offset. It starts with the next {@link #poll}. */
-    void recall(OfflineFile file, long offset, int uid, Listener listener) {
+    /**
+     * Adds a file that a program waits for at an offset. It starts with the next {@link #poll}.
+     *
+     * @return false if it has just begun to be read ahead
+     */
+    boolean recall(OfflineFile file, long offset, int uid, Listener listener) {
         StageJob job = new StageJob(staging, file.ino(), offset);
-        recalled.put(file.ino(), job);
+        if (recalled.putIfAbsent(file.ino(), job) != null) {
+            return false;
+        }
         enqueue(List.of(new Queued(new Piece(List.of(file), job), uid, Priority.PROGRAM, listener, true)), false);
+        return true;
+    }
+
+    /** Starts files that a user's program is expected to read, in that order. What fails is left to its recall. */
+    void readAhead(List<OfflineFile> files, int uid) {
+        enqueue(
+                files.stream()
+                        .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
+                        .map(file -> new Queued(aheadRecaller.whole(file), uid, Priority.AHEAD, NOBODY, true))
+                        .toList(),
+                false);
+        poll();
     }
 
     /** Adds requested files. From the next {@link #poll} on they are staged in the order of the store. */
@@ -248,6 +299,9 @@ public final class RecallQueue {
                 threads.execute(() -> work(first));
             } catch (RejectedExecutionException e) {
                 // The agent is ending.
+                if (first.slot != null) {
+                    first.slot.close();
+                }
                 return;
             }
         }
@@ -256,12 +310,20 @@ public final class RecallQueue {
 
     private void work(Running first) {
         for (Running piece = first; piece != null; ) {
-            run(piece.queued);
+            Running now = piece;
+            try (StoreLink.Slot _ = now.slot) {
+                Awaited.run(() -> isAwaited(now.queued), () -> run(now));
+            }
             piece = take(piece.lane);
             if (piece != null) {
                 poll();
             }
         }
+    }
+
+    private static boolean isAwaited(Queued queued) {
+        StageJob job = queued.piece.job;
+        return job != null && (job.isWanted() || queued.listener.isAwaited(job.ino()));
     }
 
     /** @param freed the lane of a piece that has ended */
@@ -274,14 +336,17 @@ public final class RecallQueue {
             }
             for (Route route : List.copyOf(waiting.keySet())) {
                 Lane lane = lane(route);
-                if (running.getOrDefault(lane, 0) < places(lane)) {
+                int count = running.getOrDefault(lane, 0);
+                boolean isExtra = count >= lane.priority.assured;
+                StoreLink.Slot slot = isExtra && count < places(lane) ? slot(route, lane) : null;
+                if (isExtra ? slot != null : count < places(lane)) {
                     Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route));
                     Queued next = pieces.next();
                     if (!pieces.isEmpty()) {
                         waiting.put(route, pieces);
                     }
                     running.merge(lane, 1, Integer::sum);
-                    return new Running(next, lane);
+                    return new Running(next, lane, slot);
                 }
             }
             return null;
@@ -290,15 +355,27 @@ public final class RecallQueue {
         }
     }
 
+    private StoreLink.@Nullable Slot slot(Route route, Lane lane) {
+        ArchiveStore store = stores.store(lane.store);
+        long bytes = Objects.requireNonNull(waiting.get(route)).peek().piece.bytes();
+        return store == null || bytes > MAX_EXTRA_BYTES
+                ? null
+                : store.links()
+                        .down()
+                        .tryTake(2 * (bytes == 0 ? ArchiveStore.PART_BYTES : bytes), lane.priority == Priority.PROGRAM);
+    }
+
     private Lane lane(Route route) {
         return new Lane(route.stores.isEmpty() ? 0 : stores.best(route.stores).id(), route.priority);
     }
 
     /** Store and device belong to the programs first, but programs that never stop do not stop the requests. */
     private int places(Lane lane) {
-        return lane.priority == Priority.PROGRAM
-                ? places.programs
-                : running.getOrDefault(new Lane(lane.store, Priority.PROGRAM), 0) > 0 ? 1 : places.requests;
+        return switch (lane.priority) {
+            case PROGRAM -> places.programs;
+            case AHEAD -> places.requests;
+            case REQUEST -> running.getOrDefault(new Lane(lane.store, Priority.PROGRAM), 0) > 0 ? 1 : places.requests;
+        };
     }
 
     /** Requests that wait for stores which are all down would keep those of the same user from being read. */
@@ -307,7 +384,7 @@ public final class RecallQueue {
         try {
             List<Queued> evicted = new ArrayList<>();
             for (Route route : List.copyOf(waiting.keySet())) {
-                if (route.priority == Priority.REQUEST
+                if (route.priority != Priority.PROGRAM
                         && route.stores.stream()
                                 .allMatch(store -> stores.stalledNanos(store) > 0 && stores.isDown(store))) {
                     for (Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route)); !pieces.isEmpty(); ) {
@@ -321,20 +398,28 @@ public final class RecallQueue {
         }
     }
 
-    private void run(Queued queued) {
+    private void run(Running now) {
+        Queued queued = now.queued;
         List<OfflineFile> files = queued.piece.files;
+        StageJob job = queued.piece.job;
         try {
-            if (queued.piece.job == null) {
-                runBatch(queued);
+            if (job == null) {
+                measure(now, runBatch(queued));
+                return;
+            }
+            if (queued.first && queued.priority == Priority.AHEAD && recalled.putIfAbsent(job.ino(), job) != null) {
+                // A program has come to it first.
+                requested.remove(job.ino());
                 return;
             }
             if (queued.first && queued.priority == Priority.PROGRAM) {
                 queued.listener.starting(files.getFirst().ino(), queued.uid);
             }
-            RecallResult result = recaller.slice(queued.piece);
+            RecallResult result = (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).slice(queued.piece);
+            measure(now, result instanceof RecallResult.Staged && job.hasRead());
             if (result == null) {
                 // A request goes on before the next one, so that each file is read in one go.
-                enqueue(List.of(queued.next(queued.piece)), queued.priority == Priority.REQUEST);
+                enqueue(List.of(queued.next(queued.piece)), queued.priority != Priority.PROGRAM);
             } else {
                 end(queued, files, toLane(queued, result));
             }
@@ -343,14 +428,21 @@ public final class RecallQueue {
         }
     }
 
-    /** The files that a batch leaves offline get jobs, which say what is wrong. */
-    private void runBatch(Queued queued) throws FsException {
+    private static void measure(Running piece, boolean staged) {
+        if (staged && piece.slot != null && piece.queued.piece.bytes() > 0) {
+            piece.slot.moved(piece.queued.piece.bytes());
+        }
+    }
+
+    /** The files that a batch leaves offline get jobs, which say what is wrong. Returns whether there are none. */
+    private boolean runBatch(Queued queued) throws FsException {
         List<OfflineFile> files = queued.piece.files;
         List<OfflineFile> left =
                 files.stream().anyMatch(file -> recaller.heldUp(file) != null) ? files : staging.small.stage(files);
         enqueue(left.stream().map(file -> queued.next(recaller.whole(file))).toList(), true);
         Set<Long> offline = left.stream().map(OfflineFile::ino).collect(Collectors.toSet());
         end(queued, files.stream().filter(file -> !offline.contains(file.ino())).toList(), new RecallResult.Staged());
+        return left.isEmpty();
     }
 
     private RecallResult toLane(Queued queued, RecallResult result) throws IOException {
@@ -362,9 +454,16 @@ public final class RecallQueue {
                 : result;
     }
 
+    private boolean awaitsRoom(Queued queued, OfflineFile file) {
+        return staging.context().pressure().expectsRoom()
+                && (queued.priority == Priority.PROGRAM || queued.listener.isAwaited(file.ino()));
+    }
+
     private void end(Queued queued, List<OfflineFile> files, RecallResult result) {
         for (OfflineFile file : files) {
             switch (result) {
+                case RecallResult.Later later
+                when later.lacksRoom() && awaitsRoom(queued, file) -> lackingRoom.failed(file.ino());
                 case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ ->
                     retries(queued.priority).failed(file.ino());
                 default -> retries(queued.priority).succeeded(file.ino());
@@ -372,7 +471,12 @@ public final class RecallQueue {
             try {
                 queued.listener.ended(file.ino(), queued.uid, result);
             } finally {
-                (queued.priority == Priority.PROGRAM ? recalled.keySet() : requested).remove(file.ino());
+                if (queued.piece.job != null) {
+                    recalled.remove(file.ino(), queued.piece.job);
+                }
+                if (queued.priority != Priority.PROGRAM) {
+                    requested.remove(file.ino());
+                }
             }
         }
     }

@@ -36,6 +36,11 @@ public sealed interface RecallResult {
      * @param why null if it was not tried, since that has just failed for another file
      */
     record Later(@Nullable Exception why) implements RecallResult {
+        /** Whether the volume has no space for it. */
+        public boolean lacksRoom() {
+            return why instanceof FsException e && e.errno() == Errno.ENOSPC;
+        }
+
         /** Returns a phrase for the log; null if there is nothing to report. */
         public @Nullable String problem() {
             return switch (why) {

@@ -12,6 +12,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.FailureMark;
@@ -35,6 +36,11 @@ public final class Recaller {
         Piece(List<OfflineFile> files, @Nullable StageJob job) {
             this.files = files;
             this.job = job;
+        }
+
+        /** Returns the bytes that are offline; 0 if that is not known. */
+        long bytes() {
+            return files.stream().mapToLong(OfflineFile::bytes).sum();
         }
     }
 
@@ -79,10 +85,6 @@ public final class Recaller {
             return held;
         }
         try {
-            if (file.simple() && !job.isRecall() && !staging.space.has(file.bytes())) {
-                // A job would read the store first.
-                return refused(staging.space.full(file.bytes()), job, file.bytes());
-            }
             return job.slice() == StageJob.Outcome.DONE ? done(job) : null;
         } catch (DamagedObjectException e) {
             return lost(file.ino(), Reason.of(e), false);
@@ -94,7 +96,7 @@ public final class Recaller {
         } catch (IOException e) {
             return new RecallResult.Later(e);
         } catch (FsException e) {
-            return refused(e, job, job.neededBytes());
+            return refused(e, job);
         }
     }
 
@@ -113,19 +115,25 @@ public final class Recaller {
     }
 
     /** A program goes on waiting whatever the volume says: only lost contents give it an error. */
-    private RecallResult refused(FsException e, StageJob job, long neededBytes) throws FsException {
+    private RecallResult refused(FsException e, StageJob job) throws FsException {
         if (!volume.isAlive()) {
             throw e;
         }
         if (Volume.isGone(e)) {
             return new RecallResult.Changed();
         }
-        FailureMark forGood = job.isRecall()
+        if (e.errno() == Errno.ENOSPC && job.isAwaited()) {
+            // The blocks that count as free may be with other mounts.
+            staging.space.demand(ArchiveStore.PART_BYTES, StageSpace.Claim.AWAITED);
+        }
+        FailureMark forGood = job.isAwaited()
                 ? null
                 : switch (e.errno()) {
                     case ENOSPC -> {
                         Volume.Space space = volume.space();
-                        yield neededBytes > space.totalBytes() - space.reserveBytes() ? FailureMark.TOO_LARGE : null;
+                        yield job.neededBytes() > space.totalBytes() - space.reserveBytes()
+                                ? FailureMark.TOO_LARGE
+                                : null;
                     }
                     case EPERM, EACCES, EINVAL, EFBIG -> FailureMark.STAGE_REFUSED;
                     default -> null;

@@ -34,14 +34,23 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
         for (FileFacts file : indexes.facts(List.copyOf(inos), false, (ino, _) -> stay.add(ino))) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = failures.get(file.ino());
-            if (!marks.isEmpty() && lacksContents(file)) {
-                if (failure == null) {
-                    stay.add(file.ino());
-                } else {
+            long awaited = LoadRequests.awaitedByte(file.attribute(LoadRequests.AWAITED_BYTE));
+            if (!marks.isEmpty() && lacksContents(file, 0, file.stat().size())) {
+                if (failure != null) {
                     failed.add(new AttributeChange(file.ino(), FailureMark.NAME, failure.value()));
+                } else if (awaited >= 0 && !lacksContents(file, awaited, awaited + VolumeFile.BLOCK)) {
+                    // The program has got its part, and asks again for the next one.
+                    marks = marks.stream()
+                            .filter(mark -> mark.low() == LoadRequests.PROGRAM)
+                            .toList();
+                } else {
+                    stay.add(file.ino());
                 }
             }
             marks.forEach(mark -> removals.add(AttributeChange.remove(file.ino(), mark)));
+            if (awaited >= 0) {
+                removals.add(AttributeChange.remove(file.ino(), LoadRequests.AWAITED_BYTE));
+            }
         }
         indexes.change(failed, (ino, _) -> stay.add(ino));
         removals.removeIf(removal -> stay.contains(removal.ino()));
@@ -50,12 +59,12 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
     }
 
     /** Blocks beyond the end may stay offline. */
-    private boolean lacksContents(FileFacts facts) {
+    private boolean lacksContents(FileFacts facts, long from, long to) {
         if (!OfflineFile.isOffline(facts)) {
             return false;
         }
         try (VolumeFile file = volume.open(facts.ino(), Volume.Access.READ)) {
-            return !file.offline(0, facts.stat().size()).isEmpty();
+            return !file.offline(from, to).isEmpty();
         } catch (FsException e) {
             return true;
         }

@@ -10,11 +10,14 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -31,7 +34,7 @@ import org.scoutfs.host.HostClock;
  *
  * <p>Each user has a cursor that passes through their entries again and again, a window at a time. A file that cannot
  * be staged now stays in the index for a later pass. So the first pass orders all restores from cold storage, and gives
- * all that has to be loaded to its lane.
+ * all that has to be loaded to its lane. The agents of other hosts take a part of a backlog.
  */
 public final class RequestedRecalls {
     /** The windows of all users share so many entries. */
@@ -62,6 +65,10 @@ public final class RequestedRecalls {
     /** The files that were given to the queue and are not settled, and whether a program waits for each. */
     private final Map<Long, Boolean> given = new ConcurrentHashMap<>();
 
+    /** Those of them that wait for the queue or a mover, in a line for each user, and the users who have some. */
+    private final SharedQueue<OfflineFile> waiting;
+
+    private final Set<Integer> lines = new TreeSet<>(Integer::compareUnsigned);
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inQueue = new AtomicInteger();
     private final RecallQueue.Listener listener = new Results();
@@ -109,6 +116,8 @@ public final class RequestedRecalls {
         this.staging = queue.staging();
         this.clock = staging.clock;
         this.serves = serves;
+        this.waiting =
+                new SharedQueue<>(staging.context(), Job.STAGE, new BatchRecalls.Items(staging, listener::isAwaited));
         this.nextLogNanos = clock.nanoTime();
     }
 
@@ -155,19 +164,66 @@ public final class RequestedRecalls {
             present.add(uid);
             User user = users.computeIfAbsent(uid, number -> new User(number, clock.nanoTime()));
             boolean due = user.passes < maxPasses && clock.nanoTime() - user.notBeforeNanos >= 0;
-            if (due && (!isLow(user) || readWindow(indexes, user))) {
+            if (due && (!needsWindow(user) || readWindow(indexes, user))) {
                 reading.add(user);
             }
         }
         users.keySet().retainAll(present);
-        queue.poll();
-        queue.await(GATHER_NANOS, () -> inQueue.get() == 0 || reading.stream().anyMatch(this::isLow));
+        waiting.share();
+        gather(reading);
         settle(indexes);
         return !reading.isEmpty() || !given.isEmpty();
     }
 
-    private boolean isLow(User user) {
-        return queue.waiting((int) user.uid, RecallQueue.Priority.REQUEST) <= LOW_PIECES;
+    /** Keeps the queue busy for a moment, or until one of some users needs the next window. */
+    private void gather(List<User> reading) throws InterruptedException {
+        long end = clock.nanoTime() + GATHER_NANOS;
+        BooleanSupplier needsFiles = () -> lines.stream().anyMatch(this::isLow);
+        do {
+            takeReturned();
+            fillQueue();
+            queue.await(
+                    end - clock.nanoTime(),
+                    () -> inQueue.get() == 0
+                            || needsFiles.getAsBoolean()
+                            || reading.stream().anyMatch(this::needsWindow));
+        } while (needsFiles.getAsBoolean() && end - clock.nanoTime() > 0);
+        if (inQueue.get() == 0 && ended.isEmpty() && reading.isEmpty()) {
+            waiting.awaitReturned();
+        }
+    }
+
+    private void takeReturned() {
+        for (SharedQueue.Returned<OfflineFile> one : waiting.returned()) {
+            if (one.done()) {
+                // The mover's own times reach this agent only some seconds later, through the stores.
+                staging.stores().used(one.file().ino(), staging.context().nowSeconds());
+                ended.add(new Ended(one.file().ino(), one.line(), new RecallResult.Staged()));
+            } else {
+                waiting.keep(one.line(), one.file());
+                lines.add(one.line());
+            }
+        }
+    }
+
+    private void fillQueue() {
+        for (int uid : lines) {
+            while (isLow(uid) && !waiting.isEmpty(uid)) {
+                List<OfflineFile> files = waiting.take(uid, Integer.MAX_VALUE);
+                inQueue.addAndGet(files.size());
+                queue.request(files, uid, listener);
+            }
+        }
+        lines.removeIf(waiting::isEmpty);
+        queue.poll();
+    }
+
+    private boolean isLow(int uid) {
+        return queue.waiting(uid, RecallQueue.Priority.REQUEST) <= LOW_PIECES;
+    }
+
+    private boolean needsWindow(User user) {
+        return isLow((int) user.uid) && waiting.isEmpty((int) user.uid) || waiting.wantsMore();
     }
 
     /** Returns false if the pass is over. */
@@ -215,8 +271,9 @@ public final class RequestedRecalls {
         }
         // These entries are stale, or are attributes of another program in the same index.
         due.keySet().forEach(queue::putOffRequest);
-        inQueue.addAndGet(files.size());
-        queue.request(files, uid, listener);
+        files.sort(OfflineFile.STORE_ORDER);
+        files.forEach(file -> waiting.add(uid, file));
+        lines.add(uid);
     }
 
     /** Ends the requests of the files that are online or were given up. The others stay for a later pass. */

@@ -72,12 +72,20 @@ public final class SmallStaging {
      * @return the files that it has left offline
      */
     List<OfflineFile> stage(List<OfflineFile> batch) throws FsException {
-        if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum())) {
+        if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
             return batch;
         }
         Map<Long, List<Copy>> copies = new LinkedHashMap<>();
         batch.forEach(file -> copies.put(file.ino(), file.copies()));
-        return stage(batch, staging.stores().readSmall(copies));
+        long seconds = staging.clock.wallTime().seconds();
+        Map<Long, SmallObjects.Contents> read = staging.stores().readSmall(copies);
+        for (OfflineFile file : batch) {
+            SmallObjects.Contents contents = read.get(file.ino());
+            file.copies().stream()
+                    .filter(copy -> contents != null && copy.place().equals(contents.place()))
+                    .forEach(copy -> copy.store().staged().add(copy.place(), 0, seconds));
+        }
+        return stage(batch, read);
     }
 
     /** As the other, with contents that the caller has read, by inode number. */
@@ -107,7 +115,7 @@ public final class SmallStaging {
         long bytes = files.stream()
                 .mapToLong(file -> VolumeFile.wholeBlocks(file.contents().byteSize()))
                 .sum();
-        if (files.isEmpty() || staging.stop.getAsBoolean() || !staging.space.take(bytes)) {
+        if (files.isEmpty() || staging.stop.getAsBoolean() || !staging.space.take(bytes, StageSpace.Claim.REQUEST)) {
             return Set.of();
         }
         Set<Long> done = staging.volume.stageSmall(files);

@@ -3,14 +3,18 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stage.StageSpace.Claim;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.CopyAccess;
 import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.stores.StoreSet;
@@ -32,7 +36,10 @@ final class StageJob {
 
     private static final int BLOCK = 4096;
     private static final long PART = ArchiveStore.PART_BYTES;
-    private static final int SLICE_PARTS = 32;
+    private static final int MIN_SLICE_PARTS = 32;
+    private static final int MAX_SLICE_PARTS = 1024;
+    /** No parts are in flight between two slices. So slices grow until they take about this time. */
+    private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Of a file that would take more than half of the free space, a recall brings so many parts. */
     private static final int READ_AHEAD_PARTS = 4;
@@ -64,6 +71,8 @@ final class StageJob {
     private final boolean recall;
 
     private volatile long wantedByte;
+    private volatile boolean wanted;
+    private long sliceParts = MIN_SLICE_PARTS;
     private @Nullable StagePlan plan;
     /** The version that the offline blocks are of. */
     private long plannedVersion;
@@ -75,6 +84,13 @@ final class StageJob {
     private long storedBytes;
 
     private long neededBytes;
+
+    /** Of a requested file that does not fit and that a program waits for, the parts that are still to come. */
+    private long windowParts = -1;
+
+    /** In a window, the part after the last one that was staged. */
+    private long windowEnd;
+
     private int rounds;
     private @Nullable String damage;
 
@@ -102,9 +118,25 @@ final class StageJob {
         return recall;
     }
 
+    /** Whether a program on this host or on another one waits for the file. */
+    boolean isAwaited() {
+        return recall || windowParts >= 0;
+    }
+
     /** A program waits for this place. */
     void want(long offset) {
         wantedByte = offset;
+        wanted = true;
+    }
+
+    /** Whether a program waits for the file, also one that has come after the job began. */
+    boolean isWanted() {
+        return wanted || isAwaited();
+    }
+
+    /** Whether it has found offline contents, and so has read a store. */
+    boolean hasRead() {
+        return storedBytes > 0;
     }
 
     /** How much room the rest of the file took when the last slice began. */
@@ -133,6 +165,10 @@ final class StageJob {
                 return Outcome.DONE;
             }
             current = state;
+            if (state.size() <= PART) {
+                // To open a small copy is to read it.
+                checkRoom(file, state.offline() * BLOCK);
+            }
             OfflineContents released = sources.released(ino, file, state);
             try (CopyReader source = sources.open(ino, file, released, access);
                     Arena arena = Arena.ofConfined()) {
@@ -141,9 +177,28 @@ final class StageJob {
         }
     }
 
+    /**
+     * A requested file comes whole or not at all. But if a program on some host waits for it, as much comes as half of
+     * the room takes: each window costs the load of a medium.
+     */
+    private void checkRoom(VolumeFile file, long needed) throws FsException {
+        neededBytes = needed;
+        if (isAwaited() || space.has(needed, Claim.REQUEST)) {
+            return;
+        }
+        long awaited = LoadRequests.awaitedByte(file.record(LoadRequests.AWAITED_BYTE));
+        if (awaited < 0) {
+            throw space.full(needed, Claim.REQUEST);
+        }
+        wantedByte = awaited;
+        windowParts = Math.max(READ_AHEAD_PARTS, space.available(Claim.AHEAD) / 2 / PART);
+        space.demand(Math.min(needed, volume.space().totalBytes() / 4), Claim.AHEAD);
+    }
+
     private Outcome slice(VolumeFile file, OfflineContents released, CopyReader source, Arena arena)
             throws IOException, FsException {
         StagePlan parts = plan;
+        boolean begins = parts == null;
         if (parts == null || plannedVersion != released.version()) {
             parts = new StagePlan(PART);
             file.offline(0, Math.min(VolumeFile.wholeBlocks(source.size()), current.size()))
@@ -154,35 +209,54 @@ final class StageJob {
         }
         MemorySegment buffer = arena.allocate(Math.min(PART, source.size() + BLOCK & -BLOCK), BLOCK);
         long needed = Math.min(current.offline() * BLOCK, storedBytes);
-        neededBytes = needed;
-        if (!recall && !space.has(needed)) {
-            throw space.full(needed);
+        checkRoom(file, needed);
+        boolean inWindow = windowParts >= 0;
+        boolean partial = inWindow || recall && !space.has(2 * needed, Claim.AHEAD);
+        if (partial && !inWindow) {
+            if (wantedByte < 0) {
+                return Outcome.DONE;
+            }
+            // So the agent that releases learns how far programs have read.
+            space.demand(READ_AHEAD_PARTS * PART, Claim.AHEAD);
         }
-        boolean partial = recall && !space.has(2 * needed);
-        if (partial && wantedByte < 0) {
-            return Outcome.DONE;
-        }
-        for (int i = 0; i < (partial ? READ_AHEAD_PARTS : SLICE_PARTS); i++) {
-            long wanted = wantedByte;
+        long limit = inWindow ? Math.min(windowParts, sliceParts) : partial ? READ_AHEAD_PARTS : sliceParts;
+        long startNanos = clock.nanoTime();
+        for (int i = 0; i < limit; i++) {
+            long offset = wantedByte;
             wantedByte = -1;
-            StagePlan.Parts next = parts.next(wanted);
+            StagePlan.Parts next = parts.next(offset);
             if (next == null) {
                 break;
+            }
+            if (partial && !isInWindow(next, offset, i == 0, source.size())) {
+                return Outcome.DONE;
             }
             if (stop.getAsBoolean()) {
                 return Outcome.STOPPED;
             }
             long bytes = source.nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
-            if (bytes > 0 && !space.take(bytes)) {
-                if (recall && i > 0) {
+            // A file that has begun may go beyond the high watermark. Many small ones begin at the same time.
+            boolean isFirst = begins && i == 0;
+            Claim claim = isAwaited() ? Claim.AWAITED : isFirst && needed <= 2 * PART ? Claim.REQUEST : Claim.AHEAD;
+            if (bytes > 0 && !space.take(bytes, claim)) {
+                FsException full = space.full(bytes, claim);
+                if (isAwaited() && i > 0) {
                     return Outcome.DONE;
                 }
-                throw space.full(bytes);
+                throw full;
             }
-            parts.done(stage(file, source, next, buffer));
+            // The part that a program waits for first has the link to itself.
+            long ahead = isFirst && offset >= 0 ? 0 : Math.min(next.end() - next.first(), limit - i) - 1;
+            source.expect(next.first() + 1 + (ahead == 0 ? 0 : Math.clamp(space.available(claim) / PART, 0, ahead)));
+            StagePlan.Parts done = stage(file, source, next, buffer);
+            parts.done(done);
+            windowEnd = done.end();
+            windowParts -= inWindow ? 1 : 0;
         }
         if (!parts.isDone()) {
-            return partial ? Outcome.DONE : Outcome.AGAIN;
+            long tookNanos = Math.max(1, clock.nanoTime() - startNanos);
+            sliceParts = Math.clamp(limit * SLICE_NANOS / tookNanos, MIN_SLICE_PARTS, MAX_SLICE_PARTS);
+            return partial && windowParts <= 0 ? Outcome.DONE : Outcome.AGAIN;
         }
         if (damage != null) {
             return Outcome.DONE;
@@ -196,10 +270,19 @@ final class StageJob {
         if (now.offline() > 0
                 && !file.offline(0, now.size()).isEmpty()
                 && sources.released(ino, file, now).version() == released.version()) {
-            return onceMore(now);
+            // What a program has read may have been released behind it.
+            return partial ? Outcome.DONE : onceMore(now);
         }
         log.count(AgentCount.FILES_STAGED, 1);
         return Outcome.DONE;
+    }
+
+    /** A window begins where a program waits, and does not wrap around to parts that were read and released. */
+    private boolean isInWindow(StagePlan.Parts next, long wanted, boolean first, long archivedBytes) {
+        if (wanted >= 0 && (next.first() == wanted / PART || wanted >= archivedBytes)) {
+            return true;
+        }
+        return (!first || wanted < 0) && next.first() >= windowEnd;
     }
 
     /** Blocks that were allocated beyond the end held nothing. A release that was cut short leaves them offline. */
@@ -278,6 +361,8 @@ final class StageJob {
                     + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + e.getMessage());
             return;
         }
+        Copy from = Objects.requireNonNull(source.last());
+        from.store().staged().add(from.place(), part.first(), clock.wallTime().seconds());
         if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }

@@ -2,18 +2,23 @@ package org.scoutfs.archive.stage;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.host.HostClock;
 
 /**
- * The space of the data device that staging may take: all but {@link Volume.Space#reserveBytes}, which is left to
- * writers. The volume reports free space as of its last commit, so what was staged since is subtracted. All threads.
+ * The space of the data device that staging may take. Requests stop at the high watermark. Programs may have all but
+ * {@link Volume.Space#reserveBytes}, which is left to writers; if those wait for space, they leave a reserve to recalls
+ * instead. The volume reports free space as of its last commit, so what was staged since is subtracted. All threads.
  */
 final class StageSpace {
     /** Mounts commit every ten seconds. */
@@ -22,9 +27,11 @@ final class StageSpace {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int AMPLE_FACTOR = 8;
+    private static final int LITTLE_PART = 256;
 
     private final Volume volume;
     private final HostClock clock;
+    private final Pressure pressure;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** What was taken and may not be committed, a sum for each second, the oldest first. */
@@ -38,26 +45,48 @@ final class StageSpace {
 
     private record Taken(long nanos, long bytes) {}
 
-    StageSpace(Volume volume, HostClock clock) {
+    StageSpace(Volume volume, HostClock clock, Pressure pressure) {
+        this.pressure = pressure;
         this.volume = volume;
         this.clock = clock;
     }
 
+    /** For whom contents are staged. */
+    enum Claim {
+        /** A program waits for exactly these bytes. */
+        AWAITED,
+        /** A program is expected to read them. */
+        AHEAD,
+        REQUEST
+    }
+
     /** Whether staging may take so many bytes. */
-    boolean has(long bytes) throws FsException {
+    boolean has(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
-            return available(false) >= bytes || available(true) >= bytes;
+            if (available(claim, bytes, false) >= bytes || available(claim, bytes, true) >= bytes) {
+                return true;
+            }
+            // What was released since the first of the recent stages shows only when those are committed.
+            Volume.Space known = Objects.requireNonNull(space);
+            if (recent.isEmpty()
+                    || !pressure.expectsRoom()
+                    || known.freeBytes() - leftFree(known, claim, bytes) < bytes) {
+                return false;
+            }
+            volume.sync();
+            recent.clear();
+            return available(claim, bytes, true) >= bytes;
         } finally {
             lock.unlock();
         }
     }
 
-    /** How many bytes staging may take. */
-    long available() throws FsException {
+    /** Returns how many bytes staging may take. */
+    long available(Claim claim) throws FsException {
         lock.lock();
         try {
-            return available(false);
+            return available(claim, 0, false);
         } finally {
             lock.unlock();
         }
@@ -65,14 +94,29 @@ final class StageSpace {
 
     /** Whether there is room for contents that were not asked for: many times, beyond twice the reserve. */
     boolean isAmple(long bytes) throws FsException {
-        return has(AMPLE_FACTOR * bytes + volume.space().reserveBytes());
+        return has(AMPLE_FACTOR * bytes + volume.space().reserveBytes(), Claim.AHEAD);
     }
 
-    /** Counts bytes that are about to be staged. @return false if they are too many */
-    boolean take(long bytes) throws FsException {
+    /**
+     * Returns for how many of some bytes there is {@linkplain #isAmple ample} room. A program is expected to read them,
+     * and would get its files one by one. So room is demanded if little is left.
+     */
+    long fitAhead(long bytes) throws FsException {
+        long fits = bytes;
+        while (fits > 0 && !isAmple(fits)) {
+            fits = fits > VolumeFile.BLOCK ? fits / 4 : 0;
+        }
+        if (fits < bytes && fits < volume.space().totalBytes() / LITTLE_PART && pressure.expectsRoom()) {
+            demand(bytes, Claim.AWAITED);
+        }
+        return fits;
+    }
+
+    /** Counts bytes that are about to be staged. Returns false if they are too many. */
+    boolean take(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
-            if (!has(bytes)) {
+            if (!has(bytes, claim)) {
                 return false;
             }
             long now = clock.nanoTime();
@@ -89,7 +133,7 @@ final class StageSpace {
         }
     }
 
-    private long available(boolean poll) throws FsException {
+    private long available(Claim claim, long bytes, boolean poll) throws FsException {
         long now = clock.nanoTime();
         Volume.Space known = space;
         if (known == null || poll || now - polledNanos >= POLL_NANOS) {
@@ -102,11 +146,37 @@ final class StageSpace {
             counted = known.freeBytes();
         }
         long uncommitted = recent.stream().mapToLong(Taken::bytes).sum();
-        return Math.clamp(counted, known.freeBytes() - uncommitted, known.freeBytes()) - known.reserveBytes();
+        return Math.clamp(counted, known.freeBytes() - uncommitted, known.freeBytes()) - leftFree(known, claim, bytes);
     }
 
-    /** For contents that do not fit. */
-    FsException full(long bytes) throws FsException {
+    /** A requested file that could never stay below the high watermark is staged as without one. */
+    private long leftFree(Volume.Space known, Claim claim, long bytes) {
+        long total = known.totalBytes();
+        long belowHigh = (long) (total / 100.0 * pressure.requestPercent());
+        return switch (claim) {
+            case AWAITED -> pressure.writersWait() ? SpaceOffer.reserveBytes(total) / 4 : known.reserveBytes();
+            case AHEAD -> known.reserveBytes();
+            case REQUEST ->
+                bytes > belowHigh ? known.reserveBytes() : Math.max(known.reserveBytes(), total - belowHigh);
+        };
+    }
+
+    /** Asks the agent that releases for room, unless the device could never have so much. */
+    void demand(long bytes, Claim claim) throws FsException {
+        lock.lock();
+        try {
+            Volume.Space known = space == null ? volume.space() : space;
+            if (bytes <= known.totalBytes() - known.reserveBytes()) {
+                pressure.lacks(bytes, claim == Claim.AWAITED);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Demands room for contents that do not fit, and returns their failure. */
+    FsException full(long bytes, Claim claim) throws FsException {
+        demand(bytes, claim);
         Volume.Space now = volume.space();
         return new FsException(
                 Errno.ENOSPC,
@@ -114,6 +184,6 @@ final class StageSpace {
                         .formatted(
                                 ByteSizes.humanSpaced(bytes),
                                 ByteSizes.humanSpaced(now.freeBytes()),
-                                ByteSizes.humanSpaced(now.reserveBytes())));
+                                ByteSizes.humanSpaced(leftFree(now, claim, bytes))));
     }
 }

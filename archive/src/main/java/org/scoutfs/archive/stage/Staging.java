@@ -5,6 +5,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.space.Pressure;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.stores.ArchiveContext;
@@ -50,7 +52,7 @@ public final class Staging {
         this.stop = context.stop();
         this.files = new FileStatuses(context);
         this.sources = new Sources(context, acceptsOlder);
-        this.space = new StageSpace(volume, clock);
+        this.space = new StageSpace(volume, clock, context.pressure());
         this.loadRequests = new LoadRequests(clock);
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
@@ -111,9 +113,22 @@ public final class Staging {
         return files.indexes();
     }
 
-    /** Returns how many bytes staging may take. */
-    public long roomBytes() throws FsException {
-        return space.available();
+    /** Returns the room that staging has now, for a lane that chooses among many files. */
+    public RecallLane.Room room() throws FsException {
+        Volume.Space device = volume.space();
+        long forRequests = space.available(StageSpace.Claim.REQUEST);
+        long forLarge = space.available(StageSpace.Claim.AHEAD);
+        long forPrograms = space.available(StageSpace.Claim.AWAITED);
+        Pressure pressure = context.pressure();
+        return (bytes, program) -> {
+            long wanted = program ? Math.min(bytes, ArchiveStore.PART_BYTES) : bytes;
+            boolean large = bytes > device.totalBytes() / 100.0 * pressure.requestPercent();
+            boolean fits = wanted <= (program ? forPrograms : large ? forLarge : forRequests);
+            if (!fits && wanted <= device.totalBytes() - device.reserveBytes()) {
+                pressure.lacks(wanted, program);
+            }
+            return fits;
+        };
     }
 
     public SmallStaging small() {
@@ -138,7 +153,7 @@ public final class Staging {
      * @throws DamagedObjectException if it has given up the last such request
      */
     public void requestLoad(long ino) throws IOException, FsException {
-        loadRequests.request(indexes(), ino, OWN_REQUEST);
+        loadRequests.request(indexes(), ino, OWN_REQUEST, -1);
     }
 
     /** As {@link #requestLoad}, but a request that was given up is repeated only once a day. */

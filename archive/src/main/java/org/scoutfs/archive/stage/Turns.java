@@ -25,6 +25,11 @@ final class Turns<T> {
         return users.isEmpty();
     }
 
+    /** Returns what {@link #next} will take. */
+    T peek() {
+        return users.firstEntry().getValue().element();
+    }
+
     T next() {
         Map.Entry<Integer, Deque<T>> user = users.pollFirstEntry();
         T item = user.getValue().remove();

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,18 +48,21 @@ import org.scoutfs.host.Host;
  *
  * @param files at most {@link #MOST} and those that could not be archived
  * @param bytes in them
+ * @param onlineBytes what they take on the data device; {@link #NOT_WANTED} for a store that gets no more copies
  * @param oldestSeconds Unix time of the oldest change; of permissions too, since copies have older times of
  *     modification. 0 if there is no file
  * @param more the count has ended before the last changed file
  */
-public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds, boolean more) {
+public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more) {
+    public static final long NOT_WANTED = -1;
+
     static final int MAX_SAMPLES = 200;
     static final int MOST = 100_000;
     private static final int BATCH = 1000;
 
-    /** Of which all files were counted. */
+    /** Of which all files were counted, and are online. */
     public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
-        this(fsid, files, bytes, oldestSeconds, false);
+        this(fsid, files, bytes, bytes, oldestSeconds, false);
     }
 
     /** What stands before {@link #files} in a sentence. */
@@ -96,16 +100,31 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
         KnownStore known = ArchiveSettings.read(volume).store(store.id());
         if (known != null && known.state().isEnded()) {
             // No file waits for such a store.
-            return new ArchiveBacklog(volume.fsid(), 0, 0, 0);
+            return new ArchiveBacklog(volume.fsid(), 0, 0, NOT_WANTED, 0, false);
         }
         long stable = volume.stableSeq();
-        ArchiveBacklog listed = of(volume, History.position(volume, store), dueByRule(volume, store));
-        if (listed.files > 0 || listed.more) {
+        StorePosition position = History.position(volume, store);
+        List<Long> inos = listed(volume, position, dueByRule(volume, store));
+        ArchiveBacklog listed = of(volume, position, inos);
+        if (listed.files > MAX_SAMPLES || listed.more) {
             return listed;
         }
-        return awaitsReview(volume, store)
-                ? new ArchiveBacklog(volume.fsid(), 0, 0, 0, true)
-                : unlisted(volume, store, stable);
+        if (listed.files == 0) {
+            return awaitsReview(volume, store)
+                    ? new ArchiveBacklog(volume.fsid(), 0, 0, 0, 0, true)
+                    : unlisted(volume, store, stable, Set.of());
+        }
+        // Beside a few files, one that is written all the time may have most of the bytes.
+        Set<Long> counted = new HashSet<>(inos);
+        counted.addAll(position.again());
+        ArchiveBacklog rest = unlisted(volume, store, stable, counted);
+        return new ArchiveBacklog(
+                listed.fsid,
+                listed.files + rest.files,
+                listed.bytes + rest.bytes,
+                listed.onlineBytes + rest.onlineBytes,
+                listed.oldestSeconds,
+                rest.more);
     }
 
     /** Returns the files that a rule had kept out of the store, and that the present rules want there. */
@@ -145,16 +164,18 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
     }
 
     static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
-        return of(volume, position, List.of());
+        return of(volume, position, changed(volume, position));
     }
 
-    private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> due) throws FsException {
-        Part again = Part.of(volume, List.copyOf(position.again()));
+    private static List<Long> listed(Volume volume, StorePosition position, List<Long> due) throws FsException {
         Set<Long> byRule = new LinkedHashSet<>(due);
         byRule.removeAll(position.again());
-        List<Long> inos = Stream.concat(
-                        byRule.stream(), changed(volume, position).stream().filter(ino -> !byRule.contains(ino)))
+        return Stream.concat(byRule.stream(), changed(volume, position).stream().filter(ino -> !byRule.contains(ino)))
                 .toList();
+    }
+
+    private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> inos) throws FsException {
+        Part again = Part.of(volume, List.copyOf(position.again()));
         Part changed = Part.of(volume, inos);
         long files =
                 again.files + changed.files + position.left() - position.again().size();
@@ -162,6 +183,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                 volume.fsid(),
                 files,
                 again.bytes + changed.bytes,
+                again.onlineBytes + changed.onlineBytes,
                 again.files == 0 || changed.files == 0
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
@@ -179,13 +201,15 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
     }
 
     /** What was committed and is not in the index yet, which ends before the oldest open transaction of any mount. */
-    private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq)
+    private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq, Set<Long> counted)
             throws FsException, IOException {
         Map<Long, InodeItem> found = new HashMap<>();
         try (CommittedChanges changes = volume.changes()) {
             if (changes != null) {
                 changes.read(stableSeq, record -> {
-                    if (record.kind() == CatalogRecord.Kind.INODE && found.size() < MOST) {
+                    if (record.kind() == CatalogRecord.Kind.INODE
+                            && found.size() < MOST
+                            && !counted.contains(record.ino())) {
                         CatalogInode inode = CatalogInode.decode(record.value());
                         InodeItem item = inode.item();
                         ArchiveRecord archived = ArchiveRecord.of(record.ino(), inode, store);
@@ -206,6 +230,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                 volume.fsid(),
                 found.size(),
                 found.values().stream().mapToLong(InodeItem::size).sum(),
+                found.values().stream().mapToLong(InodeItem::onlineBlocks).sum() * VolumeFile.BLOCK,
                 found.values().stream()
                         .mapToLong(item -> item.ctime().seconds())
                         .min()
@@ -213,13 +238,14 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                 found.size() >= MOST);
     }
 
-    private record Part(long files, long bytes, long oldest) {
+    private record Part(long files, long bytes, long onlineBytes, long oldest) {
         /** The first one is always among those that are opened: nobody waits longer. */
         static Part of(Volume volume, List<Long> inos) throws FsException {
             int step = Math.max(1, (inos.size() + MAX_SAMPLES - 1) / MAX_SAMPLES);
             long samples = 0;
             long files = 0;
             long bytes = 0;
+            long onlineBytes = 0;
             long oldest = Long.MAX_VALUE;
             for (int i = 0; i < inos.size(); i += step) {
                 samples++;
@@ -228,6 +254,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                     if (state.regular() && state.size() > 0) {
                         files++;
                         bytes += state.size();
+                        onlineBytes += state.online() * VolumeFile.BLOCK;
                         oldest = Math.min(oldest, state.ctime().seconds());
                     }
                 } catch (FsException e) {
@@ -237,7 +264,11 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long oldestSecon
                 }
             }
             double share = samples == 0 ? 0 : (double) inos.size() / samples;
-            return new Part(Math.round(files * share), Math.round(bytes * share), files == 0 ? 0 : oldest);
+            return new Part(
+                    Math.round(files * share),
+                    Math.round(bytes * share),
+                    Math.round(onlineBytes * share),
+                    files == 0 ? 0 : oldest);
         }
     }
 }

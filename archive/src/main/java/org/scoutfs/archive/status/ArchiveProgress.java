@@ -35,7 +35,8 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> troubles,
         @Nullable Cold cold,
         @Nullable VerifyState verification,
-        @Nullable Map<String, String> drives) {
+        @Nullable Map<String, String> drives,
+        Rates rates) {
     /**
      * An agent reports at least every four minutes. One that has died would complain for ever; one that was to end may,
      * until it is run again.
@@ -60,7 +61,7 @@ public record ArchiveProgress(
             Map<ArchiveTrouble, String> troubles,
             @Nullable Cold cold,
             @Nullable VerifyState verification) {
-        this(fsid, agent, troubles, cold, verification, null);
+        this(fsid, agent, troubles, cold, verification, null, Rates.NONE);
     }
 
     /**
@@ -91,7 +92,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
         all.put(trouble, text);
-        return new ArchiveProgress(fsid, agent, all, cold, verification, drives);
+        return new ArchiveProgress(fsid, agent, all, cold, verification, drives, rates);
     }
 
     /** Who archives and releases. */
@@ -143,7 +144,8 @@ public record ArchiveProgress(
                         ? reportOfArchiver(
                                 agent == Agent.RUNNING ? reported : List.of(),
                                 clock.wallTime().seconds())
-                        : null);
+                        : null,
+                Rates.of(reported, clock.wallTime().seconds()));
         return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);
     }
 
@@ -209,7 +211,7 @@ public record ArchiveProgress(
         return number(reported, "time");
     }
 
-    private static long number(Map<String, String> reported, String name) {
+    static long number(Map<String, String> reported, String name) {
         String value = reported.getOrDefault(name, "");
         return value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
     }

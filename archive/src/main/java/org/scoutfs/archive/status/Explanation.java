@@ -26,6 +26,8 @@ import org.scoutfs.libc.NameText;
  * @param text the same for people
  */
 public record Explanation(String rule, int copies, int wanted, Step next, long whenSeconds, String text) {
+    /** The reason of a file for which nothing is left to do. */
+    public static final String OFFLINE = "it is offline until it is read or staged";
 
     /** What happens to a file. */
     public enum Step {
@@ -141,7 +143,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     private static Plan release(RuledFile file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
         Rule rule = file.rule();
         if (file.state().online() == 0) {
-            return Plan.nothing("it is offline until it is read or staged");
+            return Plan.nothing(OFFLINE);
         }
         if (!rule.releases()) {
             return Plan.nothing("it is never released");
@@ -172,6 +174,11 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
 
     private static String in(long seconds) {
         return seconds <= 0 ? "soon" : "in " + Amounts.longDuration(seconds);
+    }
+
+    /** Returns the text for a line that has no heading "next". */
+    public String reason() {
+        return next == Step.NOTHING && text.startsWith(Plan.NOTHING) ? text.substring(Plan.NOTHING.length()) : text;
     }
 
     public byte[] encode() {

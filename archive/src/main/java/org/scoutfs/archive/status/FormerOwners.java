@@ -18,7 +18,10 @@ import org.scoutfs.host.Host;
 public final class FormerOwners {
     private static final System.Logger LOG = System.getLogger(FormerOwners.class.getName());
 
-    /** @param needed whether files wait for that store, even if the volume has another one */
+    /**
+     * @param needed whether that store awaits its adoption, so that files wait for it even if the volume has another
+     *     one
+     */
     public record Finding(String text, boolean needed) {}
 
     private FormerOwners() {}
@@ -42,10 +45,7 @@ public final class FormerOwners {
                 if (mount.getKey() != store.fsid()) {
                     try (Volume volume = new MountedVolume(mount.getValue())) {
                         if (is(volume, store)) {
-                            found.put(
-                                    mount.getKey(),
-                                    new Finding(
-                                            text(mount.getValue(), store), Ownership.awaitsAdoption(volume, store)));
+                            found.put(mount.getKey(), finding(volume, mount.getValue(), store));
                         }
                     } catch (FsException e) {
                         // A mount that is ending or fails must not hide what is wrong with the other volumes.
@@ -55,6 +55,12 @@ public final class FormerOwners {
             }
         }
         return found;
+    }
+
+    private static Finding finding(Volume volume, String mountPoint, ArchiveStore store) throws FsException {
+        return Ownership.awaitsAdoption(volume, store)
+                ? new Finding("it belongs to the volume that the one at " + mountPoint + " has replaced", true)
+                : new Finding(text(mountPoint, store), false);
     }
 
     /**

@@ -7,6 +7,9 @@ package org.scoutfs.archive.status;
  * @param text the same for people, without the advice to ask the administrator
  */
 public record Plan(Explanation.Step step, long whenSeconds, String text, Hold hold) {
+    /** Begins the text of a file that has no next step. */
+    static final String NOTHING = "nothing: ";
+
     /** What keeps the file from that step. */
     public enum Hold {
         NONE,
@@ -27,7 +30,7 @@ public record Plan(Explanation.Step step, long whenSeconds, String text, Hold ho
     }
 
     static Plan nothing(String why, Hold hold) {
-        return new Plan(Explanation.Step.NOTHING, 0, "nothing: " + why, hold);
+        return new Plan(Explanation.Step.NOTHING, 0, NOTHING + why, hold);
     }
 
     /** Returns the same step at another time. */

@@ -107,7 +107,8 @@ public final class DirectoryStorage implements ObjectStorage {
             while (to.hasRemaining()) {
                 int count = channel.read(to, at);
                 if (count < 0) {
-                    throw new EOFException(NameText.of(path(name)) + " ends at " + channel.size() + ", before " + at);
+                    throw new EOFException(NameText.of(path(name)) + " ends at " + channel.size() + ", before "
+                            + (at + to.remaining()));
                 }
                 at += count;
             }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.transfer.StoreLink;
 
 /**
  * Keeps objects: bytes under a name. All threads, and any number of processes on any hosts.
@@ -26,6 +27,11 @@ public interface ObjectStorage extends AutoCloseable {
 
     /** Folder of the copies of checksum tables and pack indexes. */
     String TABLES = "tables/";
+
+    /** Whether an object is in one of the folders {@link #CONTENTS}. */
+    static boolean isContents(String name) {
+        return CONTENTS.stream().anyMatch(name::startsWith);
+    }
 
     /**
      * What is known of an object without reading it.
@@ -96,6 +102,14 @@ public interface ObjectStorage extends AutoCloseable {
      * @param expectedBytes about how long it will be; not less
      */
     Upload create(String name, long expectedBytes) throws IOException;
+
+    /**
+     * As the other. A storage that sends an object in several requests keeps these in flight on the link. A directory
+     * has no need to, since the kernel writes behind.
+     */
+    default Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
+        return create(name, expectedBytes);
+    }
 
     /** Writes a small object as a whole; a reader sees the old or the new one. */
     void put(String name, byte[] contents) throws IOException;

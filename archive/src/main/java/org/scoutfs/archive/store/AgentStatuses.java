@@ -29,6 +29,7 @@ public final class AgentStatuses {
 
     private final ObjectStorage storage;
     private final RecentUses uses;
+    private final List<RecentUses> otherTimes;
 
     /**
      * What an agent last reported.
@@ -58,7 +59,8 @@ public final class AgentStatuses {
         }
     }
 
-    AgentStatuses(ObjectStorage storage, RecentUses uses) {
+    AgentStatuses(ObjectStorage storage, RecentUses uses, List<RecentUses> otherTimes) {
+        this.otherTimes = otherTimes;
         this.storage = storage;
         this.uses = uses;
     }
@@ -100,8 +102,12 @@ public final class AgentStatuses {
                 .map(ObjectStorage.Info::name)
                 .toList();
         if (!former.isEmpty()) {
-            uses.takeOver(
-                    former.stream().map(name -> name.substring(FOLDER.length())).toList(), agent);
+            List<String> agents =
+                    former.stream().map(name -> name.substring(FOLDER.length())).toList();
+            uses.takeOver(agents, agent);
+            for (RecentUses times : otherTimes) {
+                times.takeOver(agents, agent);
+            }
             storage.delete(former);
         }
     }

@@ -21,6 +21,8 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
@@ -53,9 +55,12 @@ public final class ArchiveStore implements AutoCloseable {
     private final Layout layout;
     private final @Nullable LayoutKind kind;
     private final StoreActivity activity = new StoreActivity();
+    private final StoreLinks links;
+    private final StagedParts staged;
     private final List<Path> directories;
     private final MovedObjects moved;
     private final RecentUses uses;
+    private final RecentUses reads;
     private final AgentStatuses statuses;
     private final DamageNotes damage;
     private final Reserve reserve;
@@ -68,16 +73,19 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage places, StoreMark mark, String process, Reserve reserve) {
-        this.storage = new CountedStorage(places, activity);
+    private ArchiveStore(ObjectStorage places, StoreMark mark, String process, Reserve reserve, StoreLinks links) {
+        this.links = links;
+        this.storage = new CountedStorage(places, activity, links);
         this.directories = places instanceof SplitStorage split
                 ? split.directories()
                 : Stream.ofNullable(places.directory()).toList();
         this.mark = mark;
         this.process = process;
         this.moved = new MovedObjects(storage);
-        this.uses = new RecentUses(storage);
-        this.statuses = new AgentStatuses(storage, uses);
+        this.uses = new RecentUses(storage, "uses/");
+        this.reads = new RecentUses(storage, "reads/");
+        this.staged = new StagedParts(storage);
+        this.statuses = new AgentStatuses(storage, uses, List.of(reads, staged.times()));
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
         this.kind = mark.version() == StoreMark.TAPE ? kind(mark.version()) : null;
@@ -94,7 +102,8 @@ public final class ArchiveStore implements AutoCloseable {
                         return true;
                     },
                     reserve,
-                    activity);
+                    activity,
+                    links);
         } else {
             this.layout = new PackedLayout(
                     storage, mark.id(), this::unique, moved, this::raiseUnlessUnknownToAnAgent, reserve);
@@ -120,19 +129,29 @@ public final class ArchiveStore implements AutoCloseable {
         return open(storage, name -> new DirectoryStorage(NameText.path(name), process), process);
     }
 
-    /** @param storage is closed with the store */
+    /** As the next, for a caller that moves contents only on its own thread. */
     public static ArchiveStore open(ObjectStorage storage, Places places, long process) throws IOException {
-        return open(storage, places, process, Reserve::of);
+        return open(storage, places, process, StoreLinks.serial());
+    }
+
+    /** @param storage is closed with the store */
+    public static ArchiveStore open(ObjectStorage storage, Places places, long process, StoreLinks links)
+            throws IOException {
+        return open(storage, places, process, links, Reserve::of);
     }
 
     /** @param reserves gives the reserve for the storage that has the contents */
     static ArchiveStore open(
-            ObjectStorage storage, Places places, long process, Function<ObjectStorage, Reserve> reserves)
+            ObjectStorage storage,
+            Places places,
+            long process,
+            StoreLinks links,
+            Function<ObjectStorage, Reserve> reserves)
             throws IOException {
         StoreMark mark = StoreMark.read(storage);
         ObjectStorage contents = mark.contents().isEmpty() ? storage : places.open(mark.contents());
         ObjectStorage whole = mark.contents().isEmpty() ? storage : new SplitStorage(storage, contents);
-        return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents));
+        return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents), links);
     }
 
     /** For questions about a store: contents that are in another place cannot be reached. */
@@ -142,7 +161,8 @@ public final class ArchiveStore implements AutoCloseable {
                 storage,
                 mark,
                 Long.toHexString(process),
-                mark.contents().isEmpty() ? Reserve.of(storage) : Reserve.NONE);
+                mark.contents().isEmpty() ? Reserve.of(storage) : Reserve.NONE,
+                StoreLinks.serial());
     }
 
     public long id() {
@@ -188,6 +208,10 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public <T> T way(Class<T> job, T usual) {
         return job.isInstance(kind) ? job.cast(kind) : usual;
+    }
+
+    public StoreLinks links() {
+        return links;
     }
 
     public StoreActivity activity() {
@@ -431,7 +455,9 @@ public final class ArchiveStore implements AutoCloseable {
             throw classify(where(place), e);
         }
         try {
-            return StoredObject.open(new CheckedBytes(bytes, this), place.name());
+            // A drive reads one block after the other.
+            StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
+            return StoredObject.open(new CheckedBytes(bytes, this), place.name(), link);
         } catch (DamagedObjectException e) {
             moved.forget();
             throw e;
@@ -509,6 +535,15 @@ public final class ArchiveStore implements AutoCloseable {
 
     public RecentUses uses() {
         return uses;
+    }
+
+    /** Returns when programs have read files. Unlike {@link #uses}, that only decides the order of releases. */
+    public RecentUses reads() {
+        return reads;
+    }
+
+    public StagedParts staged() {
+        return staged;
     }
 
     public AgentStatuses statuses() {

@@ -9,9 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.transfer.StoreLinks;
 
-/** A storage whose calls are counted in a {@link StoreActivity}. */
-record CountedStorage(ObjectStorage storage, StoreActivity activity) implements ObjectStorage {
+/** A storage whose calls are counted in a {@link StoreActivity}, and whose contents move over the links of a store. */
+record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks links) implements ObjectStorage {
     @Override
     public String location() {
         return storage.location();
@@ -29,10 +31,12 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity) implements 
 
     @Override
     public Upload create(String name, long expectedBytes) throws IOException {
-        Upload upload = activity.call(() -> storage.create(name, expectedBytes));
+        StoreLink link = ObjectStorage.isContents(name) ? links.up() : StoreLink.serial();
+        Upload upload = activity.call(() -> storage.create(name, expectedBytes, link));
         return new Upload() {
             @Override
             public void write(ByteBuffer bytes) throws IOException {
+                link.pace(bytes.remaining());
                 activity.run(() -> upload.write(bytes));
             }
 
@@ -65,6 +69,9 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity) implements 
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
+        if (ObjectStorage.isContents(name)) {
+            links.down().pace(to.remaining());
+        }
         activity.run(() -> storage.read(name, position, to));
     }
 

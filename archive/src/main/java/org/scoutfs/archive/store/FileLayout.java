@@ -20,6 +20,8 @@ import org.scoutfs.archive.storage.Leftovers;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -42,6 +44,7 @@ final class FileLayout implements Layout {
     private final VersionRaiser versions;
     private final Reserve reserve;
     private final StoreActivity activity;
+    private final StoreLinks links;
     private final AtomicLong temporaries = new AtomicLong();
 
     /**
@@ -54,8 +57,10 @@ final class FileLayout implements Layout {
             String process,
             VersionRaiser versions,
             Reserve reserve,
-            StoreActivity activity) {
+            StoreActivity activity,
+            StoreLinks links) {
         this.activity = activity;
+        this.links = links;
         this.storage = storage;
         this.root = root;
         this.process = process;
@@ -106,7 +111,8 @@ final class FileLayout implements Layout {
     public ObjectBytes open(Place place) throws IOException {
         Path path = path(place.name());
         try {
-            return new Contents(path, activity.call(() -> FileChannel.open(path, StandardOpenOption.READ)), activity);
+            return new Contents(
+                    path, activity.call(() -> FileChannel.open(path, StandardOpenOption.READ)), activity, links.down());
         } catch (NoSuchFileException e) {
             throw missing(place);
         }
@@ -184,6 +190,7 @@ final class FileLayout implements Layout {
         }
 
         private void writeFully(ByteBuffer bytes, long position) throws IOException {
+            links.up().pace(bytes.remaining());
             long at = position;
             while (bytes.hasRemaining()) {
                 long from = at;
@@ -213,7 +220,8 @@ final class FileLayout implements Layout {
         }
     }
 
-    private record Contents(Path path, FileChannel channel, StoreActivity activity) implements ObjectBytes {
+    private record Contents(Path path, FileChannel channel, StoreActivity activity, StoreLink link)
+            implements ObjectBytes {
         @Override
         public String where() {
             return NameText.of(path);
@@ -226,6 +234,7 @@ final class FileLayout implements Layout {
 
         @Override
         public boolean read(ByteBuffer to, long position) throws IOException {
+            link.pace(to.remaining());
             long at = position;
             while (to.hasRemaining()) {
                 long from = at;

@@ -48,10 +48,11 @@ public final class GivenUpObjects {
         if (storage.info(note(place.object())) != null) {
             return new GivenUpObjectException(where);
         }
-        return new DamagedObjectException("object " + where + " is missing"
-                + (place.isInPack()
+        return new MissingObjectException(
+                where,
+                place.isInPack()
                         ? ", and moved/ does not say where it went ('scoutfs archive verify --all --repair' searches"
                                 + " the other packs for it)"
-                        : ""));
+                        : "");
     }
 }

@@ -3,7 +3,10 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The bytes of one object while it is read. One thread. */
+/**
+ * The bytes of one object while it is read. One thread, but those in a directory or a bucket also take reads of several
+ * threads once the end has been read.
+ */
 public interface ObjectBytes extends AutoCloseable {
     /** For messages. */
     String where();

@@ -96,6 +96,7 @@ public final class ObjectWriter implements AutoCloseable {
     public boolean addAll(PartSource source, BooleanSupplier stop) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, source.size()));
+            source.expect(source.endPart());
             for (long part = 0; part < source.endPart(); ) {
                 if (stop.getAsBoolean()) {
                     return false;

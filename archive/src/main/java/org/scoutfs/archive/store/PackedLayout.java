@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.archive.transfer.StoreLink;
 
 /**
  * The objects of stores of version 3, 4 and 6: small files may share a {@link PackWriter pack}, each other file has an
@@ -112,7 +113,7 @@ final class PackedLayout implements Layout {
             if (other.equals(place)) {
                 return false;
             }
-            try (StoredObject object = StoredObject.open(open(other), other.name())) {
+            try (StoredObject object = StoredObject.open(open(other), other.name(), StoreLink.serial())) {
                 object.readAll();
             }
             return true;
@@ -252,7 +253,7 @@ final class PackedLayout implements Layout {
         private static final int END_BYTES = 64 << 10;
 
         private final ObjectName name;
-        private Place.Part part;
+        private volatile Place.Part part;
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
 

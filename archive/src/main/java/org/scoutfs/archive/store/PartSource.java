@@ -15,6 +15,12 @@ public interface PartSource {
     long nextStored(long part);
 
     /**
+     * Announces that the caller will go on from each part that it reads to the stored parts after it, up to an end
+     * which is not among them. These are then fetched ahead. It holds until the next announcement.
+     */
+    default void expect(long endPart) {}
+
+    /**
      * Reads a part into the beginning of a buffer.
      *
      * @return what was read, a slice of the buffer

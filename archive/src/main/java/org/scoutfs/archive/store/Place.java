@@ -46,7 +46,8 @@ public record Place(ObjectName name, @Nullable Part in) {
         private static boolean isName(String text, int end) {
             for (int i = 0; i < end; i++) {
                 char c = text.charAt(i);
-                if (c > 'z' || !Character.isLetterOrDigit(c) && "_./=-".indexOf(c) < 0) {
+                boolean plain = c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z';
+                if (!plain && "_./=-".indexOf(c) < 0) {
                     return false;
                 }
             }

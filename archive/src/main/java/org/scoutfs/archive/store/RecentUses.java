@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * When files were staged, so that they are not released again soon. Each agent remembers the latest {@link #MOST} of
- * its own, and shares them through the store: {@code uses/AGENT}, lines of an inode number and a Unix time. All
- * threads.
+ * When files were staged, or when programs have read them, so that they are not released soon. Each agent remembers the
+ * latest {@link #MOST} of its own, and shares them through the store: {@code uses/AGENT} and {@code reads/AGENT}, lines
+ * of an inode number and a Unix time. All threads.
  */
 public final class RecentUses {
     static final int MOST = 100_000;
@@ -24,10 +24,11 @@ public final class RecentUses {
     /** The name under which commands save theirs. */
     private static final String COMMANDS = "commands";
 
-    private static final String FOLDER = "uses/";
     private static final Pattern LINE = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
 
     private final ObjectStorage storage;
+    private final String folder;
+    private final int maxEntries;
 
     @GuardedBy("this")
     private final Map<Long, Long> own = new LinkedHashMap<>();
@@ -37,14 +38,20 @@ public final class RecentUses {
 
     private volatile Map<Long, Long> others = Map.of();
 
-    RecentUses(ObjectStorage storage) {
+    RecentUses(ObjectStorage storage, String folder) {
+        this(storage, folder, MOST);
+    }
+
+    RecentUses(ObjectStorage storage, String folder, int maxEntries) {
+        this.maxEntries = maxEntries;
+        this.folder = folder;
         this.storage = storage;
     }
 
     public synchronized void add(long ino, long seconds) {
         own.remove(ino);
         own.put(ino, seconds);
-        if (own.size() > MOST) {
+        if (own.size() > maxEntries) {
             own.remove(own.keySet().iterator().next());
         }
         changed = true;
@@ -71,13 +78,13 @@ public final class RecentUses {
     void takeOver(List<String> former, String agent) throws IOException {
         merge(former);
         save(agent);
-        storage.delete(former.stream().map(name -> FOLDER + name).toList());
+        storage.delete(former.stream().map(name -> folder + name).toList());
     }
 
     private void merge(List<String> agents) throws IOException {
         for (String agent : agents) {
             Map<Long, Long> all = new HashMap<>();
-            read(FOLDER + agent, all);
+            read(folder + agent, all);
             if (!all.isEmpty()) {
                 synchronized (this) {
                     own.forEach((ino, seconds) -> all.merge(ino, seconds, Math::max));
@@ -89,7 +96,7 @@ public final class RecentUses {
         }
     }
 
-    void save(String agent) throws IOException {
+    public void save(String agent) throws IOException {
         StringBuilder text = new StringBuilder();
         synchronized (this) {
             if (!changed) {
@@ -102,7 +109,7 @@ public final class RecentUses {
                     .append('\n'));
         }
         try {
-            storage.put(FOLDER + agent, text.toString().getBytes(US_ASCII));
+            storage.put(folder + agent, text.toString().getBytes(US_ASCII));
         } catch (IOException e) {
             synchronized (this) {
                 changed = true;
@@ -113,9 +120,16 @@ public final class RecentUses {
 
     /** Reads what other agents have saved, and what this one did before it was started. */
     public void load() throws IOException {
+        load(Long.MIN_VALUE);
+    }
+
+    /** As the other, without the lists that were last written before a time. */
+    void load(long sinceSeconds) throws IOException {
         Map<Long, Long> saved = new HashMap<>();
-        storage.forEach(FOLDER, object -> {
-            read(object.name(), saved);
+        storage.forEach(folder, object -> {
+            if (object.modifiedSeconds() >= sinceSeconds) {
+                read(object.name(), saved);
+            }
             return true;
         });
         others = saved;

@@ -78,6 +78,11 @@ public record SmallObjects(List<Place> places) {
         return part(place).offset() + part(place).bytes();
     }
 
+    /** Returns the bytes of the request, with the gaps. */
+    public long bytes() {
+        return end(places.getLast()) - part(places.getFirst()).offset();
+    }
+
     /**
      * Reads them, also from where prune has moved them.
      *

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.transfer.StoreLink;
 
 /** Control data in one storage and contents in another, which may take nothing but cold objects. */
 final class SplitStorage implements ObjectStorage {
@@ -23,7 +24,7 @@ final class SplitStorage implements ObjectStorage {
     }
 
     private ObjectStorage of(String name) {
-        return CONTENTS.stream().anyMatch(name::startsWith) ? contents : control;
+        return ObjectStorage.isContents(name) ? contents : control;
     }
 
     /** The directories among both. */
@@ -46,6 +47,11 @@ final class SplitStorage implements ObjectStorage {
     @Override
     public Upload create(String name, long expectedBytes) throws IOException {
         return of(name).create(name, expectedBytes);
+    }
+
+    @Override
+    public Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
+        return of(name).create(name, expectedBytes, link);
     }
 
     @Override

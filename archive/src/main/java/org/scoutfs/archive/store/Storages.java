@@ -9,6 +9,8 @@ import org.scoutfs.archive.storage.StorageKind;
 import org.scoutfs.archive.storage.StorageKinds;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.transfer.MemoryBudget;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
@@ -53,7 +55,10 @@ public final class Storages {
         ObjectStorage storage = open(store, options, host);
         try {
             return ArchiveStore.open(
-                    storage, name -> open(name, options, host), host.random().nextLong());
+                    storage,
+                    name -> open(name, options, host),
+                    host.random().nextLong(),
+                    StoreLinks.of(host, MemoryBudget.OF_PROCESS));
         } catch (IOException e) {
             storage.close();
             throw e;

@@ -7,7 +7,10 @@ public final class StoreGivenAwayException extends IOException {
     private static final long serialVersionUID = 1L;
 
     StoreGivenAwayException(String location, long fsid) {
-        super("%s belongs to the volume with fsid %016x now; 'scoutfs archive adopt' gives it back"
-                .formatted(location, fsid));
+        super(
+                fsid == 0
+                        ? location + " was retired, and belongs to no volume"
+                        : "%s belongs to the volume with fsid %016x now; 'scoutfs archive adopt' gives it back"
+                                .formatted(location, fsid));
     }
 }

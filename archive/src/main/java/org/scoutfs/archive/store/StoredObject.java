@@ -5,6 +5,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.StoreLink;
 
 /** An object whose table has been verified. One thread. */
 public final class StoredObject implements PartSource, AutoCloseable {
@@ -15,7 +17,31 @@ public final class StoredObject implements PartSource, AutoCloseable {
     /** The table with the footer, as the object has it. */
     private final byte[] end;
 
-    private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end) {
+    private final Ahead<MemorySegment> ahead;
+    private long expectedEnd;
+
+    private final class PartsAhead implements Ahead.Steps<MemorySegment> {
+        @Override
+        public long next(long from) {
+            long part = from < expectedEnd ? nextStored(from) : expectedEnd;
+            return part < expectedEnd ? part : -1;
+        }
+
+        @Override
+        public long bytes(long part) {
+            return ArchiveStore.PART_BYTES;
+        }
+
+        @Override
+        public MemorySegment run(long part, StoreLink.Slot slot) throws IOException {
+            MemorySegment read = readStored(part, MemorySegment.ofArray(slot.buffer()));
+            slot.moved(table.storedBytes(part, read.byteSize()));
+            return read;
+        }
+    }
+
+    private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
+        this.ahead = new Ahead<>(link, new PartsAhead());
         this.bytes = bytes;
         this.footer = footer;
         this.table = parts(footer, end);
@@ -24,17 +50,18 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     /**
      * @param bytes are closed with it, or if it cannot be opened
+     * @param link fetches the parts that are {@linkplain #expect expected}
      * @throws DamagedObjectException if its length or its table is not that of its name
      * @throws IOException if the store cannot be read
      */
-    static StoredObject open(ObjectBytes bytes, ObjectName name) throws IOException {
+    static StoredObject open(ObjectBytes bytes, ObjectName name, StoreLink link) throws IOException {
         try {
             ObjectFooter footer = footer(bytes, name.ino(), name.version());
             byte[] table = table(bytes, footer);
             if (!Digests.hex(Digests.sha256().digest(table)).equals(name.digest())) {
                 throw new DamagedObjectException("object " + bytes.where() + ": its table of checksums is damaged");
             }
-            return new StoredObject(bytes, footer, table);
+            return new StoredObject(bytes, footer, table, link);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -157,11 +184,27 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     @Override
+    public void expect(long endPart) {
+        expectedEnd = Math.min(endPart, endPart());
+    }
+
+    /** Whether a part is being fetched ahead, or has been. */
+    public boolean isAhead(long part) {
+        return ahead.has(part);
+    }
+
+    @Override
     public MemorySegment readPart(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
         if (table.next(part) != part) {
             return read.fill((byte) 0);
         }
+        MemorySegment fetched = ahead.take(part);
+        return fetched == null ? readStored(part, buffer) : read.copyFrom(fetched);
+    }
+
+    private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
+        MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
         if (!fetch(part, read) || !table.matches(part, Digests.of(read))) {
             long from = part * ArchiveStore.PART_BYTES;
             throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
@@ -177,6 +220,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     /** Reads and verifies all parts that are no holes. */
     public void readAll() throws IOException {
+        expect(endPart());
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, size()));
             for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
@@ -217,6 +261,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        ahead.close();
         bytes.close();
     }
 }

@@ -40,6 +40,12 @@ public final class TableCopies {
         return stale ? object : null;
     }
 
+    /** Whether the server has a checksum of an object, and that is still the one with which it was written. */
+    public boolean hasWrittenChecksum(ObjectStorage.Info object) throws IOException {
+        TableCopy copy = object.checksum().isEmpty() ? null : TableCopy.read(storage, object.name());
+        return copy != null && !copy.checksum().isEmpty() && copy.describes(object);
+    }
+
     private boolean isExact(TableCopy copy, Place place, ObjectStorage.Info object) throws IOException {
         return copy.bytes() == object.bytes()
                 && copy.checksum().equals(object.checksum())

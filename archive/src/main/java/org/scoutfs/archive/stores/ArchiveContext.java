@@ -1,8 +1,12 @@
 package org.scoutfs.archive.stores;
 
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.space.Pressure;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -10,7 +14,12 @@ import org.scoutfs.host.HostClock;
  *
  * @param stop when it is true, work ends at the next part of a file
  */
-public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, BooleanSupplier stop) {
+public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, BooleanSupplier stop, Pressure pressure) {
+    /** Makes the context of a job that does not follow the demand for space. */
+    public ArchiveContext(Volume volume, StoreSet stores, AgentLog log, BooleanSupplier stop) {
+        this(volume, stores, log, stop, Pressure.none(stores.clock()));
+    }
+
     /** Makes the context of a command, which ends with its process. */
     public ArchiveContext(Volume volume, StoreSet stores, AgentLog log) {
         this(volume, stores, log, () -> false);
@@ -25,11 +34,22 @@ public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, Boole
         return clock().wallTime().seconds();
     }
 
+    /** Returns why a store takes no copies now, or cannot be read; empty if nothing is known against it. */
+    public String failureOf(long id) {
+        ArchiveStore store = stores.store(id);
+        IOException down = store == null ? stores.whyMissing(id) : stores.whyNoAnswer(store);
+        return down == null ? log.troubles().failureOf(id) : Reason.of(down);
+    }
+
     public boolean isStopped() {
         return stop.getAsBoolean();
     }
 
+    public ArchiveContext with(AgentLog otherLog) {
+        return new ArchiveContext(volume, stores, otherLog, stop, pressure);
+    }
+
     public ArchiveContext until(BooleanSupplier otherStop) {
-        return new ArchiveContext(volume, stores, log, otherStop);
+        return new ArchiveContext(volume, stores, log, otherStop, pressure);
     }
 }

@@ -69,6 +69,11 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return stores.stream().filter(store -> store.id() == id).findFirst().orElse(null);
     }
 
+    public Traffic traffic(long id) {
+        KnownStore known = store(id);
+        return known == null ? Traffic.UNLIMITED : known.traffic();
+    }
+
     /** Finds a store by name, id or place. A place means the usable store there before one that it has replaced. */
     public @Nullable KnownStore called(String text) {
         return stores.reversed().stream()

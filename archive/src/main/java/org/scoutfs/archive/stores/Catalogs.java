@@ -188,7 +188,15 @@ public final class Catalogs {
             reasons.forEach(remarks);
             remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
         }
+        CatalogState origin = used.state.seq() == 0 ? lastOfVolume(used) : null;
         for (Candidate other : others) {
+            if (origin != null && other.state.seq() != 0 && other.state.unixSeconds() > origin.unixSeconds()) {
+                remarks.accept(
+                        ("an earlier restore has given that time to a state of %s or before. The catalog in %s has"
+                                        + " missed that restore, and has a later state, of %s: use it with --at @%d")
+                                .formatted(
+                                        time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
+            }
             // A state that a restore has renewed has the seq 0.
             if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
                 remarks.accept(
@@ -196,6 +204,20 @@ public final class Catalogs {
                             + " back, a clock was wrong and that catalog is the newer one: use it with --at @%d")
                                 .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
             }
+        }
+    }
+
+    /**
+     * Returns the last state that an agent has written into a catalog before a restore renewed one; null if unknown.
+     */
+    private static @Nullable CatalogState lastOfVolume(Candidate renewed) {
+        try {
+            return renewed.named.catalog.states().stream()
+                    .filter(state -> state.seq() != 0 && state.compareTo(renewed.state) < 0)
+                    .max(Comparator.naturalOrder())
+                    .orElse(null);
+        } catch (IOException e) {
+            return null;
         }
     }
 

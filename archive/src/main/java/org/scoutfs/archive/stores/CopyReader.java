@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ import org.scoutfs.error.Reason;
  */
 public final class CopyReader implements PartSource, AutoCloseable {
     private static final int BLOCK = 4096;
+    private static final long NO_PART = -1;
 
     private final StoreSet stores;
     private final CopyAccess access;
@@ -47,6 +49,9 @@ public final class CopyReader implements PartSource, AutoCloseable {
     private final StoredObject table;
 
     private final long version;
+    private long expectedEnd;
+    /** The copy that the last part came from. */
+    private @Nullable Copy last;
 
     /** A copy with what is open of it. A source that was abandoned belongs to the call that still runs on it. */
     private static final class Source {
@@ -112,7 +117,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
         copies.forEach(copy -> sources.add(new Source(copy)));
         Map.Entry<Copy, StoredObject> first;
         try {
-            first = fromAny(false, (source, object) -> Map.entry(source.copy, object));
+            first = fromAny(NO_PART, (source, object) -> Map.entry(source.copy, object));
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -154,15 +159,34 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     /** Fails as a read would if all copies are on media that are not loaded, but reads nothing. */
     public void requireLoaded() throws IOException {
-        fromAny(false, (_, object) -> {
+        fromAny(NO_PART, (_, object) -> {
             object.requireLoaded();
             return object;
         });
     }
 
+    /** Returns the checksums of the first copy. They stay usable when this is closed, but nothing can be read of it. */
+    public StoredObject table() {
+        return table;
+    }
+
+    /** Returns the copy that the last part came from; null before the first. */
+    public @Nullable Copy last() {
+        return last;
+    }
+
+    @Override
+    public void expect(long endPart) {
+        expectedEnd = endPart;
+    }
+
     @Override
     public MemorySegment readPart(long part, MemorySegment to) throws IOException {
-        MemorySegment read = fromAny(true, (source, object) -> {
+        long end = expectedEnd;
+        Copy preferred = sources.size() == 1 ? sources.getFirst().copy : last;
+        MemorySegment read = fromAny(part, (source, object) -> {
+            // A store that is only tried once must not fetch what another one fetches too.
+            object.expect(source.copy.equals(preferred) ? end : 0);
             if (object.size() != size()) {
                 throw new DamagedObjectException(
                         "object " + object.where() + " has " + object.size() + " bytes, another copy " + size());
@@ -184,9 +208,13 @@ public final class CopyReader implements PartSource, AutoCloseable {
         return stores.health(source.copy.store());
     }
 
-    private <T> T fromAny(boolean measured, Read<T> read) throws IOException {
+    private <T> T fromAny(long part, Read<T> read) throws IOException {
+        Source ahead = sources.stream()
+                .filter(source -> source.object != null && source.object.isAhead(part))
+                .findFirst()
+                .orElse(null);
         Map<Copy, IOException> failures = new LinkedHashMap<>();
-        Deque<Source> left = bestFirst();
+        Deque<Source> left = bestFirst(ahead);
         Attempts<Source, T> attempts = new Attempts<>(stores.clock());
         try {
             while (startNext(left, attempts, read, failures)
@@ -195,9 +223,14 @@ public final class CopyReader implements PartSource, AutoCloseable {
                         ? StoreHealth.SLOW_NANOS
                         : hasCold(failures) ? StoreHealth.HANG_NANOS : StoreSet.TIMEOUT_NANOS;
                 Attempts.Ended<Source, T> ended = attempts.next(timeout);
+                for (long waited = timeout;
+                        ended == null && isOnlyBusy(attempts.running(), waited);
+                        waited += timeout) {
+                    ended = attempts.next(timeout);
+                }
                 if (ended != null) {
                     try {
-                        return succeeded(ended, measured);
+                        return succeeded(ended, part != NO_PART, ended.key().equals(ahead));
                     } catch (IOException e) {
                         failed(ended.key(), e, failures);
                     }
@@ -215,11 +248,18 @@ public final class CopyReader implements PartSource, AutoCloseable {
         throw verdict(failures);
     }
 
-    private Deque<Source> bestFirst() {
+    private boolean isOnlyBusy(Collection<Source> running, long waitedNanos) {
+        return running.stream().anyMatch(source -> health(source).isOnlyBusy(waitedNanos));
+    }
+
+    /** @param ahead the source that has the part in flight, if one has */
+    private Deque<Source> bestFirst(@Nullable Source ahead) {
         Map<Source, Long> expected = new HashMap<>();
         sources.forEach(source -> expected.put(
                 source,
-                access.hasLoaded(source.copy.store()) ? -1 : health(source).choose()));
+                access.hasLoaded(source.copy.store()) || source.equals(ahead)
+                        ? -1
+                        : health(source).choose()));
         return sources.stream()
                 .sorted(Comparator.comparing(expected::get))
                 .collect(Collectors.toCollection(ArrayDeque::new));
@@ -275,9 +315,11 @@ public final class CopyReader implements PartSource, AutoCloseable {
         source.release();
     }
 
-    private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean measured) throws IOException {
+    /** The wait for a part that was fetched ahead says nothing about the speed of its store. */
+    private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean isPart, boolean wasAhead) throws IOException {
         T value = ended.get();
-        if (measured && !access.hasLoaded(ended.key().copy.store())) {
+        last = isPart ? ended.key().copy : last;
+        if (isPart && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
             health(ended.key()).answered();
             health(ended.key()).read(ended.tookNanos());
         }

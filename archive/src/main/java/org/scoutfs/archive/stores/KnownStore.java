@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.store.Storages;
@@ -19,7 +20,14 @@ import org.scoutfs.libc.NameText;
  * @param sinceSeconds the Unix time at which it got its state
  */
 public record KnownStore(
-        long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
+        long id,
+        String name,
+        String place,
+        State state,
+        boolean learned,
+        long heir,
+        long sinceSeconds,
+        Traffic traffic) {
     /** The form of a name. It has no slash, so that it cannot be taken for an absolute path. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
 
@@ -51,16 +59,25 @@ public record KnownStore(
         }
     }
 
+    /** Makes a store without limits on its traffic. */
+    public KnownStore(long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
+        this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);
+    }
+
+    public KnownStore withTraffic(Traffic other) {
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other);
+    }
+
     public KnownStore withState(State other, long nowSeconds) {
-        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds);
+        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic);
     }
 
     public KnownStore withPlace(String other) {
-        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds);
+        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic);
     }
 
     public KnownStore withHeir(long other) {
-        return new KnownStore(id, name, place, state, learned, other, sinceSeconds);
+        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic);
     }
 
     /** Whether a text is its name, its id or its place. The options of a place do not count. */
@@ -78,14 +95,15 @@ public record KnownStore(
     String encode() {
         HexFormat hex = HexFormat.of();
         return String.join(
-                " ",
-                hex.toHexDigits(id),
-                name,
-                state.word(),
-                learned ? "learned" : "added",
-                hex.toHexDigits(heir),
-                Long.toString(sinceSeconds),
-                URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1));
+                        " ",
+                        hex.toHexDigits(id),
+                        name,
+                        state.word(),
+                        learned ? "learned" : "added",
+                        hex.toHexDigits(heir),
+                        Long.toString(sinceSeconds),
+                        URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1))
+                + traffic.encode();
     }
 
     /** @throws IllegalArgumentException if the line is not one that {@link #encode} has made */
@@ -101,6 +119,7 @@ public record KnownStore(
                 State.valueOf(words[2].toUpperCase(Locale.ROOT)),
                 words[3].equals("learned"),
                 HexFormat.fromHexDigitsToLong(words[4]),
-                Long.parseLong(words[5]));
+                Long.parseLong(words[5]),
+                Traffic.decode(List.of(words).subList(7, words.length)));
     }
 }

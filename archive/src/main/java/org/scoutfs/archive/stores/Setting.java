@@ -15,7 +15,9 @@ public enum Setting {
     /** A file is copied when it was unchanged for so many seconds. */
     SETTLE(10),
     /** Prune keeps what was removed or overwritten within so many seconds. */
-    KEEP_PAST(24 * 3600);
+    KEEP_PAST(24 * 3600),
+    /** Writers wait for space until no room was made for so many seconds. With 0 they do not wait. */
+    SPACE_WAIT(60);
 
     private final long unset;
 

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.transfer.Awaited;
 import org.scoutfs.host.Host;
 
 /** Whether one store answers, and how fast. All threads. */
@@ -61,11 +62,26 @@ final class StoreHealth {
             seenProgress = progress;
             seenNanos = now;
         }
-        if (now - seenNanos >= SLOW_NANOS && !alone) {
+        if (now - seenNanos >= SLOW_NANOS) {
             // One long call, such as the sync of a large object, is no stall if the store answers another one.
             startProbe();
         }
         return now - seenNanos;
+    }
+
+    /** Whether reads wait for the limit on bandwidth, while the store itself answers. */
+    boolean isOnlyLimited() {
+        return store.links().down().isHoldingBack() && stalledNanos() < SLOW_NANOS;
+    }
+
+    /**
+     * Whether a read that takes long is better waited for than repeated elsewhere. If the store answers other calls,
+     * the link of this host may be full, and a second read would only fill it more. A waiting program takes that
+     * chance.
+     */
+    boolean isOnlyBusy(long waitedNanos) {
+        return isOnlyLimited()
+                || !Awaited.isNow() && waitedNanos < StoreSet.TIMEOUT_NANOS && stalledNanos() < 2 * SLOW_NANOS;
     }
 
     /** Whether it has failed a moment ago. */
@@ -78,10 +94,13 @@ final class StoreHealth {
      */
     @Nullable
     IOException whyDown() {
-        if (alone) {
-            return null;
-        }
-        IOException why = failure;
+        return alone ? null : whyNoAnswer();
+    }
+
+    /** Returns why it does not answer, also if it is the only store; null if it does. */
+    @Nullable
+    IOException whyNoAnswer() {
+        IOException why = alone ? null : failure;
         if (why != null && !isPaused()) {
             startProbe();
         }
@@ -152,9 +171,10 @@ final class StoreHealth {
             calls.decrementAndGet();
             throw new IOException(store.location() + " has not answered " + MAX_CALLS + " requests");
         }
+        Runnable handedOver = Awaited.handOver(call);
         host.threads().platform("archive-call", () -> {
             try {
-                call.run();
+                handedOver.run();
             } finally {
                 calls.decrementAndGet();
             }

@@ -98,7 +98,7 @@ public final class StoreOpener {
 
     /** The set owns the stores from here on. */
     public StoreSet toSet(ArchiveSettings settings) {
-        return new StoreSet(opened, missing, settings, host);
+        return new StoreSet(opened, placesById, missing, settings, host);
     }
 
     private void open(List<Wanted> all) throws FsException, IOException {
@@ -140,7 +140,7 @@ public final class StoreOpener {
     private void add(Wanted wanted, Attempts.@Nullable Ended<Integer, ArchiveStore> result) throws FsException {
         try {
             if (result == null) {
-                throw new IOException(Storages.withoutOptions(wanted.place) + " does not answer");
+                throw new IOException(Storages.withoutOptions(wanted.place) + " does not answer in time");
             }
             ArchiveStore store = result.get();
             requireApart(store);

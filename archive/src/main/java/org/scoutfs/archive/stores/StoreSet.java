@@ -27,6 +27,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.error.Errno;
@@ -36,19 +37,21 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * The stores that one command, or one session of an agent, works with. It does not change: an agent begins a new
- * session when the volume's settings do. All threads.
+ * The stores that one command, or one session of an agent, works with. It does not change, but for the {@link Traffic}
+ * of its stores: an agent begins a new session when other settings of the volume do. All threads.
  */
 public final class StoreSet implements AutoCloseable {
     /** How long a call waits for a store without an alternative. That is a little longer than a bucket is retried. */
     public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(130);
 
     private final List<ArchiveStore> stores;
+    private final Map<Long, String> places;
     private final List<Missing> missing;
     private final ArchiveSettings settings;
     private final Host host;
     private final Map<Long, StoreHealth> health = new HashMap<>();
     private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
+    private volatile ArchiveSettings trafficSettings = ArchiveSettings.NONE;
 
     /**
      * A store that could not be opened.
@@ -87,12 +90,20 @@ public final class StoreSet implements AutoCloseable {
         void run() throws IOException;
     }
 
-    StoreSet(List<ArchiveStore> stores, List<Missing> missing, ArchiveSettings settings, Host host) {
+    /** @param places by which the stores were opened, by their ids */
+    StoreSet(
+            List<ArchiveStore> stores,
+            Map<Long, String> places,
+            List<Missing> missing,
+            ArchiveSettings settings,
+            Host host) {
         this.stores = List.copyOf(stores);
+        this.places = Map.copyOf(places);
         this.missing = List.copyOf(missing);
         this.settings = settings;
         this.host = host;
         stores.forEach(store -> health.put(store.id(), new StoreHealth(store, host, stores.size() == 1)));
+        applyTraffic(settings);
         for (KnownStore retired : settings.stores()) {
             ArchiveStore heir = store(retired.heir());
             if (heir != null && store(retired.id()) == null) {
@@ -101,9 +112,30 @@ public final class StoreSet implements AutoCloseable {
         }
     }
 
+    /** Whether a store was opened in the place that the volume knows. Another place may have a replica of it. */
+    public boolean isInKnownPlace(ArchiveStore store) {
+        KnownStore known = settings.store(store.id());
+        return known != null && known.place().equals(places.get(store.id()));
+    }
+
+    /** Whether a release accepts the server's checksum of a copy in a store. */
+    public boolean acceptsChecksum(ArchiveStore store) {
+        return trafficSettings.traffic(store.id()).acceptsChecksum();
+    }
+
+    /** Takes the {@link Traffic} of the stores from some settings, which may be later than those of the set. */
+    public void applyTraffic(ArchiveSettings latest) {
+        trafficSettings = latest;
+        for (ArchiveStore store : stores) {
+            Traffic traffic = latest.traffic(store.id());
+            store.links().up().limit(traffic.upBytesPerSecond());
+            store.links().down().limit(traffic.downBytesPerSecond());
+        }
+    }
+
     /** Returns a set of stores that are open already, for a volume that has no settings. */
     public static StoreSet of(List<ArchiveStore> stores, Host host) {
-        return new StoreSet(stores, List.of(), ArchiveSettings.NONE, host);
+        return new StoreSet(stores, Map.of(), List.of(), ArchiveSettings.NONE, host);
     }
 
     /** Returns the stores that are open, in the order in which they were named or added. */
@@ -248,6 +280,12 @@ public final class StoreSet implements AutoCloseable {
         return health(store).whyDown();
     }
 
+    /** As {@link #whyDown}, but also of an only store that hangs. Only a caller that polls learns of that. */
+    @Nullable
+    IOException whyNoAnswer(ArchiveStore store) {
+        return health(store).whyNoAnswer();
+    }
+
     public boolean isDown(ArchiveStore store) {
         return whyDown(store) != null;
     }
@@ -291,6 +329,16 @@ public final class StoreSet implements AutoCloseable {
         return some.stream().sorted(Comparator.comparing(expected::get)).toList();
     }
 
+    /** Returns the link out of a distant store, if there is one. It sets the pace of work that may read any store. */
+    public StoreLink slowestLink() {
+        return stores.stream()
+                .filter(store -> !isDown(store))
+                .min(Comparator.comparing(
+                        store -> !store.storage().isRemote() || store.layout().needsDrives()))
+                .map(store -> store.links().down())
+                .orElseGet(StoreLink::serial);
+    }
+
     /** Returns the store to read from, without counting that as a choice. */
     public ArchiveStore best(List<ArchiveStore> some) {
         Map<ArchiveStore, Long> expected = new HashMap<>();
@@ -304,7 +352,7 @@ public final class StoreSet implements AutoCloseable {
      * @throws IOException also if the store does not answer in time
      */
     public <T> T call(ArchiveStore store, Call<T> call) throws IOException {
-        return call(store, TIMEOUT_NANOS, call);
+        return call(store, TIMEOUT_NANOS, false, call);
     }
 
     /** As {@link #call(ArchiveStore, Call)}. */
@@ -321,14 +369,20 @@ public final class StoreSet implements AutoCloseable {
         if (down != null) {
             throw new IOException(down.getMessage(), down);
         }
-        return call(store, StoreHealth.SLOW_NANOS, call);
+        return call(store, StoreHealth.SLOW_NANOS, false, call);
     }
 
-    private <T> T call(ArchiveStore store, long timeoutNanos, Call<T> call) throws IOException {
+    /** @param reads whether the call reads contents, and so may take long on a full link */
+    private <T> T call(ArchiveStore store, long timeoutNanos, boolean reads, Call<T> call) throws IOException {
         StoreHealth own = health(store);
         Attempts<ArchiveStore, T> attempt = new Attempts<>(host.clock());
         attempt.start(store, own.isAlone() ? Attempts.Starter.HERE : own::start, call);
         Attempts.Ended<ArchiveStore, T> ended = attempt.next(timeoutNanos);
+        for (long waited = timeoutNanos;
+                ended == null && (reads ? own.isOnlyBusy(waited) : own.isOnlyLimited());
+                waited += timeoutNanos) {
+            ended = attempt.next(timeoutNanos);
+        }
         if (ended == null) {
             own.slow();
             IOException why = own.timeout(timeoutNanos);
@@ -391,7 +445,7 @@ public final class StoreSet implements AutoCloseable {
                 boolean hasOthers = inos.stream().allMatch(ino -> hasOtherCopy(files.get(ino), store));
                 long start = host.clock().nanoTime();
                 try {
-                    call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, () -> group.readWarm(store))
+                    call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.readWarm(store))
                             .forEach(one -> read.put(one.place().name().ino(), one));
                 } catch (ColdObjectException e) {
                     continue;

@@ -172,7 +172,10 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     /** Returns false if the copy waits for a restore. */
     private boolean readAlone(EarlierCopy copy) throws IOException {
         try (StoredObject object = store.open(copy.place())) {
-            tables.read(copy.place(), object, object::readAll);
+            tables.read(copy.place(), object, () -> {
+                object.readAll();
+                return object;
+            });
             count(new Counts(1, object.dataBytes(), 0, 0, 0));
             return true;
         } catch (ColdObjectException e) {

@@ -35,6 +35,9 @@ public final class ScheduledVerification {
     private static final int STEP_FILES = 4096;
     private static final long STEP_BYTES = 256L << 20;
 
+    /** For each host, if other hosts read too. They wait for each other at the end of a step. */
+    private static final long SHARED_STEP_BYTES = 4L << 30;
+
     /** The search of one run ends after so many objects or files: some minutes. */
     private static final long MAX_SEARCHED_OBJECTS = 100_000;
 
@@ -263,7 +266,8 @@ public final class ScheduledVerification {
         Set<Long> cold = verifier.unread(copies.values());
         for (int first = 0, end = 0; first < entries.size(); first = end) {
             long spent = budget.spentBytes();
-            for (; end < entries.size() && budget.spentBytes() - spent < STEP_BYTES; end++) {
+            long stepBytes = verifier.hosts() == 1 ? STEP_BYTES : verifier.hosts() * SHARED_STEP_BYTES;
+            for (; end < entries.size() && budget.spentBytes() - spent < stepBytes; end++) {
                 long ino = entries.get(end).ino();
                 if (!budget.take(
                         verifier.isReported(ino) ? null : files.get(ino), copies.get(ino), cold.contains(ino))) {

@@ -27,7 +27,7 @@ final class TableRenewal {
     private final AgentLog log;
     private final boolean repair;
     private final SequencedSet<String> knownPacks = new LinkedHashSet<>();
-    private boolean writes;
+    private volatile boolean writes;
     private long rewritten;
 
     /** @param writes false for a store that is only lent to the volume */
@@ -40,14 +40,19 @@ final class TableRenewal {
 
     /** Reads all parts of an object. */
     @FunctionalInterface
-    interface Reading {
-        void run() throws IOException;
+    interface Reading<T> {
+        T run() throws IOException;
+    }
+
+    /** Whether the table of an object of its own has to be renewed. Any thread. */
+    boolean isStale(Place place) throws IOException {
+        return !place.isInPack() && findStale(place) != null;
     }
 
     /** Has an open object read, and renews its table if that succeeds. */
-    void read(Place place, StoredObject object, Reading reading) throws IOException {
+    <T> T read(Place place, StoredObject object, Reading<T> reading) throws IOException {
         ObjectStorage.Info stale = place.isInPack() ? null : findStale(place);
-        reading.run();
+        T result = reading.run();
         if (place.isInPack()) {
             readInPack(place);
         } else if (stale != null) {
@@ -57,6 +62,7 @@ final class TableRenewal {
                 stopWriting(e);
             }
         }
+        return result;
     }
 
     /** Is called after neighbours in a pack were read. A pack that has shown damage keeps its table. */
@@ -66,7 +72,8 @@ final class TableRenewal {
         }
     }
 
-    private void readInPack(Place place) throws IOException {
+    /** Is called after a copy in a pack was read. */
+    void readInPack(Place place) throws IOException {
         ObjectStorage.Info stale = knownPacks.add(place.object()) ? findStale(place) : null;
         if (knownPacks.size() > MAX_KNOWN_PACKS) {
             knownPacks.removeFirst();

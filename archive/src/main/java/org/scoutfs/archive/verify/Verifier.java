@@ -1,14 +1,15 @@
 package org.scoutfs.archive.verify;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.OfflineContents;
@@ -34,12 +37,13 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.SmallObjects;
-import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.ListAhead;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -59,10 +63,6 @@ public final class Verifier {
     private static final int BATCH = 16_384;
 
     private static final int MAX_REPORTED = 100_000;
-    private static final long PART = ArchiveStore.PART_BYTES;
-
-    /** Zeros cost time that no budget counts. The checksums of the parts cover a copy with more of them. */
-    private static final long MAX_REHASHED_HOLE_BYTES = 4 * PART;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -79,6 +79,8 @@ public final class Verifier {
     private final TableRenewal tables;
     private final EarlierVerifier earlier;
     private final LostMoves moves;
+    private final PresentCopies present;
+    private final SharedQueue<CurrentCopy> queue;
 
     /** Files that a repair verifies again after it has sought their copies in all packs; null while it does that. */
     private @Nullable InodeSet unplaced = new InodeSet();
@@ -95,12 +97,14 @@ public final class Verifier {
     /** What a search has just found out about the file that is verified: the store need not be asked again. */
     private ObjectSearch.@Nullable Lost<CurrentCopy> lost;
 
+    /** What was read ahead of the file that is verified. */
+    private PresentCopies.@Nullable Read readEarly;
+
     private boolean waiting;
     private boolean verifiesEarlier;
     private long unarchived;
     private long excluded;
     private long repaired;
-    private long suspect;
     private int damagedStates;
 
     /**
@@ -134,6 +138,11 @@ public final class Verifier {
         this.earlier = new EarlierVerifier(volume, store, stores.all(), clock, log, options, tables);
         this.moves = new LostMoves(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
+        this.present = new PresentCopies(store, sound, tables, noted, this.options.restoreCold);
+        this.queue = new SharedQueue<>(
+                context,
+                new Job(Job.Kind.VERIFY, store.id()),
+                new BatchReads.Items(BatchReads.isShared(stores, store), noted));
     }
 
     /**
@@ -258,7 +267,7 @@ public final class Verifier {
                 done.add(one.copy().ino());
             }
             for (CurrentCopy copy : found.cold()) {
-                if (noted.contains(copy.ino()) || isSuspect(copy.place())) {
+                if (noted.contains(copy.ino()) || present.isSuspect(copy.place())) {
                     continue;
                 }
                 sound.compared(copy.place());
@@ -267,21 +276,84 @@ public final class Verifier {
             }
             copies = found.warm();
         }
-        for (SmallObjects group : SmallObjects.group(
-                copies.stream().map(CurrentCopy::place).distinct().toList())) {
-            readTogether(group, current, done);
-        }
-        for (long ino : inos) {
-            if (!done.contains(ino) && !reported.contains(ino)) {
-                verify(ino);
+        List<CurrentCopy> unread =
+                copies.stream().filter(copy -> done.add(copy.ino())).toList();
+        queue.runAll(unread, own -> read(own, current), this::noteReadElsewhere);
+        verifyEach(inos.stream().filter(ino -> !done.contains(ino)).toList(), List.of());
+    }
+
+    /** Returns how many hosts read copies for it, as far as that is known. */
+    int hosts() {
+        return queue.hosts();
+    }
+
+    private void noteReadElsewhere(List<CurrentCopy> copies) throws FsException, IOException, InterruptedException {
+        for (CurrentCopy copy : copies) {
+            if (options.repair && tables.isStale(copy.place())) {
+                verify(copy.ino());
+                continue;
             }
+            if (copy.place().isInPack()) {
+                tables.readInPack(copy.place());
+            }
+            sound.read(copy.place(), copy.record().size(), copy.record().size());
+            sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), copy.record());
+        }
+        sound.showProgress(0);
+    }
+
+    private void read(List<CurrentCopy> copies, Map<Long, CurrentCopy> current)
+            throws FsException, IOException, InterruptedException {
+        Set<Long> done = new HashSet<>();
+        List<SmallObjects> groups = SmallObjects.group(
+                copies.stream().map(CurrentCopy::place).distinct().toList());
+        try (Ahead<List<SmallObjects.Contents>> ahead =
+                new Ahead<>(link(), new ListAhead<>(groups, SmallObjects::bytes, group -> group.read(store)))) {
+            for (int i = 0; i < groups.size(); i++) {
+                List<SmallObjects.Contents> read = ahead.take(i);
+                noteTogether(groups.get(i), read == null ? groups.get(i).read(store) : read, current, done);
+            }
+        }
+        verifyEach(
+                copies.stream()
+                        .map(CurrentCopy::ino)
+                        .filter(ino -> !done.contains(ino))
+                        .toList(),
+                copies);
+    }
+
+    private StoreLink link() {
+        return needsDrives ? StoreLink.serial() : store.links().down();
+    }
+
+    /** @param copies those that may be read ahead */
+    private void verifyEach(List<Long> inos, List<CurrentCopy> copies)
+            throws FsException, IOException, InterruptedException {
+        Map<Long, CurrentCopy> early = new HashMap<>();
+        copies.stream()
+                .filter(copy -> !copy.record().sha256().isEmpty() && !SmallObjects.isGrouped(copy.place()))
+                .forEach(copy -> early.put(copy.ino(), copy));
+        ListAhead<Long, Optional<PresentCopies.Read>> steps = new ListAhead<>(
+                inos,
+                ino -> early.containsKey(ino) ? early.get(ino).record().size() : 0,
+                ino -> PresentCopies.readEarly(store, tables, Objects.requireNonNull(early.get(ino))));
+        try (Ahead<Optional<PresentCopies.Read>> ahead = new Ahead<>(link(), steps)) {
+            for (int i = 0; i < inos.size(); i++) {
+                Optional<PresentCopies.Read> read = ahead.take(i);
+                readEarly = read == null ? null : read.orElse(null);
+                if (!reported.contains(inos.get(i))) {
+                    verify(inos.get(i));
+                }
+            }
+        } finally {
+            readEarly = null;
         }
     }
 
-    private void readTogether(SmallObjects group, Map<Long, CurrentCopy> current, Set<Long> done)
+    private void noteTogether(
+            SmallObjects group, List<SmallObjects.Contents> read, Map<Long, CurrentCopy> current, Set<Long> done)
             throws FsException, IOException {
         List<ArchiveRecord> completed = new ArrayList<>();
-        List<SmallObjects.Contents> read = group.read(store);
         tables.readTogether(group, read);
         for (SmallObjects.Contents contents : read) {
             CurrentCopy copy =
@@ -417,13 +489,23 @@ public final class Verifier {
                 excluded++;
                 return;
             }
+            // The agents have yet to give a new store the released files, and give a retiring one no more.
+            boolean copiesNow = repairer != null && !needsDrives;
+            if (!recorded && !copiesNow && stores.settings().store(store.id()) != null && isElsewhere(ino)) {
+                unarchived++;
+                return;
+            }
             try {
                 if (lost != null && lost.copy().record().equals(record)) {
                     throw lost.why();
                 }
                 Place place = sources.find(ino, file, contents, store);
-                if (!readOrCompare(
-                        file, place, record != null && record.place().equals(place) ? record : null, current)) {
+                if (!present.readOrCompare(
+                        file,
+                        place,
+                        record != null && record.place().equals(place) ? record : null,
+                        current,
+                        readEarly)) {
                     return;
                 }
             } catch (ColdObjectException e) {
@@ -469,62 +551,6 @@ public final class Verifier {
         return facts(List.of(ino)).stream().anyMatch(file -> Exclusion.isMarked(file, store.id()));
     }
 
-    /**
-     * @param record that names the place, if one does
-     * @param current whether that covers all that the file holds
-     * @return whether a note of damage is obsolete
-     */
-    private boolean readOrCompare(VolumeFile file, Place place, @Nullable ArchiveRecord record, boolean current)
-            throws FsException, IOException {
-
-        String expected = record == null ? "" : record.sha256();
-        String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
-        String sum;
-        try {
-            sum = read(place, expected, current && (sound.addsSums() || given != null));
-        } catch (UnloadedException e) {
-            return compareWithIndexes(place);
-        } catch (ColdObjectException e) {
-            if (options.restoreCold) {
-                store.storage().orderRestore(e.name());
-                throw e;
-            }
-            store.inspect(place);
-            sound.compared(place);
-            return false;
-        }
-        if (record != null && current && !sum.isEmpty()) {
-            ArchiveRecord complete = record.withSums(sum, record.earlierSum());
-            sound.compareGivenSum(given, complete);
-            if (expected.isEmpty()) {
-                sound.addSum(complete);
-            }
-        }
-        return true;
-    }
-
-    /** A sound index does not outweigh a read that has failed. @return whether a note of damage is obsolete */
-    private boolean compareWithIndexes(Place place) throws IOException {
-        store.inspect(place);
-        if (isSuspect(place)) {
-            if (noted.contains(place.name().ino())) {
-                store.requireTrusted(place);
-            }
-            suspect++;
-        }
-        sound.compared(place);
-        return true;
-    }
-
-    private boolean isSuspect(Place place) throws IOException {
-        try {
-            store.requireTrusted(place);
-            return false;
-        } catch (ObjectException e) {
-            return true;
-        }
-    }
-
     private void repair(long ino, VolumeFile file, VolumeFile.State state, ObjectException why)
             throws IOException, FsException {
         if (repairer == null) {
@@ -543,48 +569,6 @@ public final class Verifier {
         }
         repaired++;
         log.plain(volume.name(ino) + ": " + why.getMessage() + "; made anew");
-    }
-
-    /**
-     * @param expected SHA-256; empty if none is known
-     * @param wantsSum although none is expected
-     * @return the SHA-256; empty if it is not known
-     */
-    private String read(Place place, String expected, boolean wantsSum) throws IOException {
-        try (StoredObject object = store.open(place)) {
-            object.requireLoaded();
-            long stored = object.storedBytes();
-            long holes = object.size() - stored;
-            boolean summed = expected.isEmpty()
-                    ? wantsSum && ContentsSum.isAffordable(object.size(), holes, false)
-                    : holes <= Math.max(stored, MAX_REHASHED_HOLE_BYTES);
-            ContentsSum sum = new ContentsSum();
-            tables.read(place, object, () -> readParts(object, summed ? sum : null));
-            if (summed) {
-                sum.addZeros(object.size() - sum.bytes());
-                if (!expected.isEmpty() && !expected.equals(sum.text())) {
-                    throw new DamagedObjectException("object " + object.where() + " has the SHA-256 " + sum.text()
-                            + ", but the file's record says " + expected);
-                }
-            }
-            sound.read(place, object.size(), object.dataBytes());
-            return summed ? sum.text() : expected;
-        }
-    }
-
-    /** @param sum gets the contents up to the end of the last part that is no hole */
-    private void readParts(StoredObject object, @Nullable ContentsSum sum) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
-            for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
-                MemorySegment contents = object.readPart(part, buffer);
-                if (sum != null) {
-                    sum.addZeros(part * PART - sum.bytes());
-                    sum.add(contents);
-                }
-                sound.showProgress(part * PART + contents.byteSize());
-            }
-        }
     }
 
     /** So far; without the catalog. */
@@ -606,7 +590,7 @@ public final class Verifier {
                 + (repairer == null ? "" : "; made anew " + repaired)
                 + (excluded == 0 ? "" : "; left out by a rule " + excluded)
                 + (counts.cold() == 0 ? "" : compared + counts.cold())
-                + (suspect == 0 ? "" : ", on suspect cartridges " + suspect)
+                + (present.suspect() == 0 ? "" : ", on suspect cartridges " + present.suspect())
                 + (counts.wrongSums() == 0 ? "" : "; with a wrong given sum " + counts.wrongSums())
                 + (damagedStates == 0 ? "" : "; damaged states of the catalog " + damagedStates)
                 + (tables.rewritten() == 0 ? "" : "; rewritten, not verified " + tables.rewritten())

@@ -72,7 +72,13 @@ final class EmbeddedFile implements VolumeFile {
 
     @Override
     public List<Range> offline(long from, long to) throws FsException {
-        return OfflineRanges.between(
+        return ExtentRanges.offline(
+                from, to, (at, bytes, most) -> vfs.archiveFiles().extents(file.ino(), at, bytes, most));
+    }
+
+    @Override
+    public List<Range> online(long from, long to) throws FsException {
+        return ExtentRanges.online(
                 from, to, (at, bytes, most) -> vfs.archiveFiles().extents(file.ino(), at, bytes, most));
     }
 

@@ -5,12 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.cli.mounts.VolumeUsage;
+import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -21,6 +23,7 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
+import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntries;
@@ -118,7 +121,7 @@ public final class EmbeddedVolume implements Volume {
                 throw new FsException(Errno.ESTALE);
             }
             int flags = access == Access.WRITE ? Modes.O_RDWR : access == Access.READ_DEVICE ? Modes.O_DIRECT : 0;
-            OpenFile file = vfs.open(CALLER, ino, Modes.isRegular(found.mode()) ? flags : 0);
+            OpenFile file = vfs.open(CALLER, ino, (Modes.isRegular(found.mode()) ? flags : 0) | Modes.O_NOATIME);
             return new EmbeddedFile(vfs, file);
         } finally {
             // the open file keeps it
@@ -133,17 +136,27 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public int failWaiting(long ino, long offset, long count) throws FsException {
-        return endWaits(ino, offset, count, Errno.EIO);
+        return endWaits(ino, offset, count, ALL_OPS, Errno.EIO);
     }
 
     @Override
     public int refuseWaiting(long ino) throws FsException {
-        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, Errno.ENODATA);
+        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS, Errno.ENODATA);
     }
 
-    private int endWaits(long ino, long offset, long count, Errno errno) throws FsException {
+    @Override
+    public int failWaitingWrites(long ino) throws FsException {
+        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS & ~ArchiveFiles.WAIT_READ, Errno.ENOSPC);
+    }
+
+    @Override
+    public Map<Long, Long> readTimes() throws FsException {
+        return vfs.archiveFiles().readTimes();
+    }
+
+    private int endWaits(long ino, long offset, long count, long ops, Errno errno) throws FsException {
         try {
-            return vfs.archiveFiles().dataWaitErr(CALLER, ino, offset, count, ALL_OPS, -errno.number());
+            return vfs.archiveFiles().dataWaitErr(CALLER, ino, offset, count, ops, -errno.number());
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
                 // this mount does not have the inode in use: nobody waits
@@ -194,7 +207,7 @@ public final class EmbeddedVolume implements Volume {
     public String name(long ino) {
         try {
             byte[] path = vfs.archiveQueries().inoPath(CALLER, ino, 0, 0).path();
-            return "/" + NameText.decode(path);
+            return "/" + Volume.oneLine(NameText.decode(path));
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);
         }

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,11 @@ import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;
+import org.scoutfs.fs.ReadTimes;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -125,6 +128,30 @@ final class FileBatches {
             }
         }
         return siblings;
+    }
+
+    /** As {@link Volume#readTimes}. */
+    Map<Long, Long> readTimes() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment answer = arena.allocate((long) ReadTimes.MAX_FILES * Recalls.READ_TIME_BYTES);
+            int bytes = send(BulkOrder.READ_TIMES, MemorySegment.NULL, answer);
+            return Recalls.readTimes(answer.asSlice(0, Math.max(0, bytes)));
+        }
+    }
+
+    /** As {@link Volume#sync}. Returns false if the mount does not do that. */
+    boolean sync() throws FsException {
+        try {
+            return knows(BulkOrder.SYNC) && mount.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL) == 0;
+        } catch (FsException e) {
+            if (IoctlFile.UNKNOWN.contains(e.errno())) {
+                unknown.add(BulkOrder.SYNC);
+            } else if (e.errno() == Errno.EIO) {
+                // A loss is reported only once.
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static MemorySegment numbers(List<Long> inos, Arena arena) {

@@ -3,24 +3,32 @@ package org.scoutfs.archive.volume;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.cli.ioctl.FileCalls;
 import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.cli.ioctl.StatMore;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles;
 
-/** An inode of a {@link MountedVolume}. */
+/**
+ * An inode of a {@link MountedVolume}. Through FUSE the kernel holds the lock of an inode while a write of it waits for
+ * contents or for space. So no call here needs that lock, as lseek and setxattr would: the write and the agent would
+ * wait for each other.
+ */
 final class MountedFile implements VolumeFile {
     /** Also what was allocated beyond the end of the file. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
     private final MountedVolume volume;
+    private final long ino;
     private final IoctlFile file;
     private final boolean executed;
 
     /** @param executed it is open for reading only, since it is being executed; staging moves blocks then */
-    MountedFile(MountedVolume volume, IoctlFile file, boolean executed) {
+    MountedFile(MountedVolume volume, long ino, IoctlFile file, boolean executed) {
+        this.ino = ino;
         this.volume = volume;
         this.file = file;
         this.executed = executed;
@@ -53,16 +61,17 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public long nextData(long offset) throws FsException {
-        return FileCalls.nextData(file, offset);
+        return ExtentRanges.nextData(offset, FileCalls.stat(file).size(), file::extents);
     }
 
-    /**
-     * By ioctl and not by SEEK_DATA: through FUSE the kernel holds the lock of an inode while a write or truncate of it
-     * waits, and a seek wants that lock. The waiting operation and the agent would wait for each other.
-     */
     @Override
     public List<Range> offline(long from, long to) throws FsException {
-        return OfflineRanges.between(from, to, file::extents);
+        return ExtentRanges.offline(from, to, file::extents);
+    }
+
+    @Override
+    public List<Range> online(long from, long to) throws FsException {
+        return ExtentRanges.online(from, to, file::extents);
     }
 
     @Override
@@ -72,7 +81,11 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void setRecord(String name, String text) throws FsException {
-        Attempt.to("record in the file where its contents are", () -> FileCalls.setXattr(file, name, text));
+        long version = Attempt.to("look at the file", file::statMore).dataVersion();
+        FileRequest.Item record = new FileRequest.Item(ino, version, NameText.encode(text));
+        if (volume.setRecords(name, List.of(record)).isEmpty()) {
+            Attempt.to("record in the file where its contents are", () -> FileCalls.setXattr(file, name, text));
+        }
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
@@ -160,6 +161,24 @@ final class MountedIndexes implements VolumeIndexes {
                 online,
                 offline,
                 project);
+    }
+
+    /** Agents poll this, and the answer to a batch takes a mebibyte. */
+    @Override
+    public Map<String, String> rootMarks(String prefix) throws FsException {
+        Map<String, String> marks = new TreeMap<>();
+        try (IoctlFile directory = volume.openToRead(Volume.ROOT)) {
+            for (byte[] hidden : directory
+                    .listHidden(new ArchiveQueries.XattrPosition(0, 0), LIST_BYTES)
+                    .names()) {
+                String name = NameText.decode(hidden);
+                String value = name.startsWith(prefix) ? FileCalls.getXattr(directory, name) : null;
+                if (value != null) {
+                    marks.put(name, value);
+                }
+            }
+        }
+        return marks;
     }
 
     @Override

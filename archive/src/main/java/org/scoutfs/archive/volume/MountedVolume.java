@@ -2,6 +2,7 @@ package org.scoutfs.archive.volume;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileRequest;
@@ -11,6 +12,7 @@ import org.scoutfs.cli.ioctl.FileCalls;
 import org.scoutfs.cli.ioctl.IoctlFile;
 import org.scoutfs.cli.mounts.VolumeUsage;
 import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;
@@ -39,6 +41,9 @@ public final class MountedVolume implements Volume {
     private final String path;
     private final StatfsMore ids;
     private final FileBatches batches;
+
+    /** The format does not change while the volume is mounted, and to ask for it takes the lock of the root. */
+    private volatile boolean hasIndexes;
 
     /** @throws FsException ENOTTY if no volume is mounted there */
     public MountedVolume(String path) throws FsException {
@@ -111,26 +116,38 @@ public final class MountedVolume implements Volume {
 
     private VolumeFile openByNumber(long ino, Access access) throws FsException {
         if (access == Access.READ) {
-            return new MountedFile(this, openToRead(ino), false);
+            return new MountedFile(this, ino, openToRead(ino), false);
         }
         if (access == Access.READ_DEVICE) {
-            return new MountedFile(this, openPastCache(ino), false);
+            return new MountedFile(this, ino, openPastCache(ino), false);
         }
         try {
-            return new MountedFile(this, root.openInode(ino, OpenFlags.O_RDWR), false);
+            return new MountedFile(this, ino, openInode(ino, OpenFlags.O_RDWR), false);
         } catch (FsException e) {
             if (e.errno() != Errno.ETXTBSY) {
                 throw e;
             }
             // it is being executed: nobody may open it for writing, but blocks can be moved into it
-            return new MountedFile(this, openToRead(ino), true);
+            return new MountedFile(this, ino, openToRead(ino), true);
+        }
+    }
+
+    /** A number from an earlier history may be that of a FIFO now. And what an agent reads is no use of the file. */
+    private IoctlFile openInode(long ino, int flags) throws FsException {
+        try {
+            return root.openInode(ino, flags | OpenFlags.O_NONBLOCK | OpenFlags.O_NOATIME);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EPERM) {
+                throw e;
+            }
+            // O_NOATIME needs CAP_FOWNER.
+            return root.openInode(ino, flags | OpenFlags.O_NONBLOCK);
         }
     }
 
     IoctlFile openToRead(long ino) throws FsException {
         try {
-            // a number from an earlier history may be that of a FIFO now
-            return root.openInode(ino, OpenFlags.O_RDONLY | OpenFlags.O_NONBLOCK);
+            return openInode(ino, OpenFlags.O_RDONLY);
         } catch (FsException e) {
             if (ino != ROOT || e.errno() != Errno.ESTALE) {
                 throw e;
@@ -141,7 +158,7 @@ public final class MountedVolume implements Volume {
 
     private IoctlFile openPastCache(long ino) throws FsException {
         try {
-            return root.openInode(ino, OpenFlags.O_RDONLY | OpenFlags.O_DIRECT);
+            return openInode(ino, OpenFlags.O_RDONLY | OpenFlags.O_DIRECT);
         } catch (FsException e) {
             if (e.errno() != Errno.EINVAL) {
                 throw e;
@@ -178,17 +195,27 @@ public final class MountedVolume implements Volume {
 
     @Override
     public int failWaiting(long ino, long offset, long count) throws FsException {
-        return endWaits(ino, offset, count, Errno.EIO);
+        return endWaits(ino, offset, count, ALL_OPS, Errno.EIO);
     }
 
     @Override
     public int refuseWaiting(long ino) throws FsException {
-        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, Errno.ENODATA);
+        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS, Errno.ENODATA);
     }
 
-    private int endWaits(long ino, long offset, long count, Errno errno) throws FsException {
+    @Override
+    public int failWaitingWrites(long ino) throws FsException {
+        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS & ~ArchiveFiles.WAIT_READ, Errno.ENOSPC);
+    }
+
+    @Override
+    public Map<Long, Long> readTimes() throws FsException {
+        return batches.readTimes();
+    }
+
+    private int endWaits(long ino, long offset, long count, long ops, Errno errno) throws FsException {
         try {
-            return root.dataWaitErr(ino, 0, offset, count, ALL_OPS, -errno.number());
+            return root.dataWaitErr(ino, 0, offset, count, ops, -errno.number());
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
                 // this mount does not have the inode in use: nobody waits
@@ -229,7 +256,7 @@ public final class MountedVolume implements Volume {
     @Override
     public String name(long ino) {
         try {
-            return "/" + ByteText.decode(root.inoPath(ino, 0, 0).path());
+            return "/" + Volume.oneLine(ByteText.decode(root.inoPath(ino, 0, 0).path()));
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);
         }
@@ -243,7 +270,10 @@ public final class MountedVolume implements Volume {
     @Override
     public @Nullable VolumeIndexes indexes() throws FsException {
         try {
-            root.getAttrX(ArchiveFiles.ATTR_PROJECT_ID);
+            if (!hasIndexes) {
+                root.getAttrX(ArchiveFiles.ATTR_PROJECT_ID);
+                hasIndexes = true;
+            }
             return new MountedIndexes(this, root, batches);
         } catch (FsException e) {
             if (IoctlFile.UNKNOWN.contains(e.errno())) {
@@ -258,9 +288,12 @@ public final class MountedVolume implements Volume {
         return new MountedMailbox(root);
     }
 
+    /** For an fsync the kernel locks the directory, which a rename may hold until this agent has made room. */
     @Override
     public void sync() throws FsException {
-        root.fsync();
+        if (!batches.sync()) {
+            root.fsync();
+        }
     }
 
     @Override

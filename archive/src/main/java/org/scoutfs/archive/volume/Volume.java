@@ -5,7 +5,9 @@ import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.SmallFile;
@@ -103,6 +105,16 @@ public interface Volume extends AutoCloseable {
         return failWaiting(ino, 0, Long.MAX_VALUE & -VolumeFile.BLOCK);
     }
 
+    /** Ends the waits of this mount's writes for the offline contents of a file with ENOSPC, and returns how many. */
+    default int failWaitingWrites(long ino) throws FsException {
+        return 0;
+    }
+
+    /** Returns when programs on this mount have last read files: Unix times by inode number, of the latest files. */
+    default Map<Long, Long> readTimes() throws FsException {
+        return Map.of();
+    }
+
     /** Who waits on this mount for some files. If the mount does not say, each file's owner stands for the programs. */
     default List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
         List<WaitingProgram> owners = new ArrayList<>();
@@ -159,8 +171,15 @@ public interface Volume extends AutoCloseable {
 
     Space space() throws FsException;
 
-    /** A path from the root, or {@code inode N} if there is none; for messages. */
+    /** A path from the root, or {@code inode N} if there is none. It is for messages, and has no control characters. */
     String name(long ino);
+
+    /** Spells the control characters of a path out, and leaves all its other bytes as they are. */
+    static String oneLine(String path) {
+        return path.codePoints()
+                .mapToObj(c -> Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
+                .collect(Collectors.joining());
+    }
 
     /** Everything that was done through this mount is durable on return. */
     void sync() throws FsException;

@@ -72,10 +72,7 @@ public interface VolumeFile extends AutoCloseable {
     /** Some bytes, 0 at the end of the file; waits for offline ones. */
     int read(long offset, MemorySegment to) throws FsException;
 
-    /**
-     * Where contents begin, offline or not, at or after an offset; -1 if there are none. May wait as long as somebody
-     * waits to change the file.
-     */
+    /** Where contents begin, offline or not, at or after an offset; -1 if there are none. */
     long nextData(long offset) throws FsException;
 
     /**
@@ -83,6 +80,9 @@ public interface VolumeFile extends AutoCloseable {
      * operation that waits for these parts.
      */
     List<Range> offline(long from, long to) throws FsException;
+
+    /** As {@link #offline}, the parts that have blocks on the data device. */
+    List<Range> online(long from, long to) throws FsException;
 
     /** Bytes from {@code from} up to {@code to}, which is not in it. */
     public record Range(long from, long to) {}

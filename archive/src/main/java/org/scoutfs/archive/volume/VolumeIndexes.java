@@ -1,6 +1,8 @@
 package org.scoutfs.archive.volume;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.ioctl.FileCalls;
@@ -45,6 +47,14 @@ public interface VolumeIndexes {
 
     /** In the order of the list. Inodes without a name are left out. */
     List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException;
+
+    /** Returns the marks of the root directory whose names begin in some way. They are never out of date. */
+    default Map<String, String> rootMarks(String prefix) throws FsException {
+        Map<String, String> marks = new TreeMap<>();
+        facts(List.of(Volume.ROOT), false, Failed.THROW).forEach(root -> marks.putAll(root.attributes()));
+        marks.keySet().removeIf(name -> !name.startsWith(prefix));
+        return marks;
+    }
 
     /** Makes changes in their order; not durable by itself. Inodes without a name are left out. */
     void change(List<AttributeChange> changes, Failed failed) throws FsException;

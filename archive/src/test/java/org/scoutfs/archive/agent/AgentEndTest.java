@@ -46,7 +46,7 @@ class AgentEndTest {
         Agent agent = TestContexts.agent(List.of(f.store()), options, f.realTime, f.log, _ -> f.volume);
         assertThatThrownBy(agent::run)
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("archive-stage-0 has died", "a bug");
+                .hasMessageContainingAll("its thread archive-stage-", "has died", "a bug");
     }
 
     @Test

@@ -18,7 +18,7 @@ class SettlingTest {
         VolumeFile.State state = new VolumeFile.State(true, size, 1, blocks, 0, now, now);
         Settling settling = new Settling(new CopyOptions(10, false, 1), clock);
         return TimeUnit.NANOSECONDS.toSeconds(
-                settling.decide(5, state, true, Rule.UNSET).waitNanos());
+                settling.decide(5, state, true, Rule.UNSET, false).waitNanos());
     }
 
     @Test

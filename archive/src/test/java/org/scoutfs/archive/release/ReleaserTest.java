@@ -18,6 +18,7 @@ import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 
 /** Only what can come back goes. */
@@ -155,11 +156,16 @@ class ReleaserTest {
     @Test
     void watermarksSayHowMuch() {
         ReleasePolicy policy = new ReleasePolicy(-1, 80, 70, 0);
-        assertThat(policy.excess(new Volume.Space(1000, 201))).isZero();
-        assertThat(policy.excess(new Volume.Space(1000, 200))).isEqualTo(100);
-        assertThat(policy.excess(new Volume.Space(1000, 0))).isEqualTo(300);
-        assertThat(policy.excess(new Volume.Space(0, 0))).isZero();
-        assertThat(ReleasePolicy.NEVER.excess(new Volume.Space(1000, 0))).isZero();
+        assertThat(policy.excess(new Volume.Space(1000, 201), Pressure.none(f.clock)))
+                .isZero();
+        assertThat(policy.excess(new Volume.Space(1000, 200), Pressure.none(f.clock)))
+                .isEqualTo(100);
+        assertThat(policy.excess(new Volume.Space(1000, 0), Pressure.none(f.clock)))
+                .isEqualTo(300);
+        assertThat(policy.excess(new Volume.Space(0, 0), Pressure.none(f.clock)))
+                .isZero();
+        assertThat(ReleasePolicy.NEVER.excess(new Volume.Space(1000, 0), Pressure.none(f.clock)))
+                .isZero();
         assertThat(ReleasePolicy.NEVER.byAge()).isFalse();
     }
 }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
@@ -38,6 +40,7 @@ import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.vfs.Vfs;
 
 /** A store is retired beside a running agent, and is then taken away. */
@@ -182,6 +185,86 @@ class RetirementTest {
             f.start();
             v.read(sound);
             v.read(damaged);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {B, C})
+    void copiesThatHaveRottedInTheHeirAreMadeAnew(long heir) throws Exception {
+        f.run(() -> {
+            f.add(A, heir);
+            f.start();
+            List<Long> files = List.of(v.create("/small", 100), v.create("/large", 2 << 20));
+            for (long file : files) {
+                v.awaitCopies(file, A, heir);
+                f.release(file);
+            }
+            v.stop();
+            for (long file : files) {
+                Path object = f.path(heir)
+                        .resolve(ArchiveRecord.of(v.facts(file), f.store(heir))
+                                .place()
+                                .object());
+                byte[] bytes = Files.readAllBytes(object);
+                bytes[50] ^= 1;
+                Files.write(object, bytes);
+            }
+
+            assertThat(retire(A, heir))
+                    .extracting(Retirement.Result::copies, Retirement.Result::failed)
+                    .containsExactly(2L, 0L);
+            f.switchOff(A);
+            f.start();
+            for (long file : files) {
+                v.read(file);
+            }
+        });
+    }
+
+    @Test
+    void aCopyThatOnlyTheHeirsStatesNameMayBeMissingButNotDamaged() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            v.setRules("[[rule]];stores = ['tape']");
+            f.start();
+            long file = v.create("/removed", 2 << 20);
+            v.awaitCopies(file, A);
+            Path object = f.path(A)
+                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A)).place().object());
+            f.awaitState(B);
+            v.stop();
+            v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name("/removed"));
+            v.vfs.forget(file, 1);
+            try (Stream<Path> states = Files.list(f.path(A).resolve("catalog/states"))) {
+                for (Path state : states.toList()) {
+                    Files.delete(state);
+                }
+            }
+            Files.write(object, new byte[(int) Files.size(object)]);
+
+            assertThat(retire(A, B).failed()).isOne();
+            Files.delete(object);
+            assertThat(retire(A, B).failed()).isZero();
+        });
+    }
+
+    @Test
+    void verifyFindsNoDamageInANewOrRetiringStoreThatLacksAReleasedFile() throws Exception {
+        f.run(() -> {
+            f.add(B);
+            f.set(A, KnownStore.State.RETIRING);
+            f.start();
+            long file = v.create("/file", 100);
+            v.awaitCopies(file, B);
+            f.release(file);
+            v.stop();
+            f.add(StoresFixture.C);
+
+            for (long lacking : List.of(A, StoresFixture.C)) {
+                Verifier verifier = new Verifier(f.context(), f.store(lacking), false);
+                verifier.verify(file);
+                assertThat(verifier.summary()).contains("missing 0; not archived at their present version 1");
+            }
         });
     }
 

@@ -273,7 +273,7 @@ class RulesInAgentTest {
             Releaser releaser = new Releaser(v.context(), _ -> false, false);
             OnlineFiles online = new OnlineFiles(
                     releaser, Objects.requireNonNull(releaser.statuses().book()), ReleasePolicy.NEVER, v.clock());
-            assertThat(online.releaseForSpace(2 * BLOCK)).isEqualTo(2 * BLOCK);
+            assertThat(online.releaseForSpace(2 * BLOCK, 0)).isEqualTo(2 * BLOCK);
             for (int i = 0; i < files.size(); i++) {
                 assertThat(v.online(files.get(i))).isEqualTo(i < 2 ? 0 : 1);
             }

@@ -64,8 +64,8 @@ final class Agents {
                 stageOnly,
                 once,
                 dryRun,
-                1 + world.random.nextInt(3),
-                1 + world.random.nextInt(2),
+                world.any(List.of(1, 2, 32)),
+                world.any(List.of(1, 64)),
                 intervalMs * world.pace,
                 world.tape == null ? 500 : 5000,
                 catalogMs * world.pace,
@@ -131,6 +131,11 @@ final class Agents {
             world.count(Event.AGENT_STOPPED);
             machine.node.host.threads().virtual("stop", running.get(machine)::stop);
         }
+    }
+
+    /** Whether a process is the agent of its host, and was not asked to stop. */
+    boolean goesOn(ProcessLife process) {
+        return process == on(process.machine) && !running.get(process.machine).stopped;
     }
 
     boolean areOver() {

@@ -27,13 +27,13 @@ class ArchiveMistakesTest {
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 leftOut(
-                        5,
+                        2,
                         "a store through a mapping loses the offline blocks",
                         "record/OfflineContents.of",
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
-                        46,
+                        40,
                         "a volume that went back to snapshots is not noticed",
                         "record/History.begin",
                         "whyBroken",
@@ -69,7 +69,7 @@ class ArchiveMistakesTest {
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
-                        31,
+                        4,
                         "a restore takes the first catalog, however old",
                         "stores/Catalogs.use",
                         "sort",
@@ -77,7 +77,7 @@ class ArchiveMistakesTest {
                         Feature.RESTORES,
                         Feature.TWO_STORES),
                 leftOut(
-                        7,
+                        12,
                         "verify does not read the catalog",
                         "verify/Verifier.verifyAll",
                         "verifyCatalog",
@@ -86,7 +86,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         7,
                         "release does not read the copy back",
-                        "release/Releaser.check",
+                        "release/CheckResults.checkCopies",
                         "requireSound",
                         "has a damaged copy",
                         Feature.DAMAGE),
@@ -98,14 +98,14 @@ class ArchiveMistakesTest {
                         "has the permissions",
                         Feature.DIRECTORY),
                 leftOut(
-                        5,
+                        9,
                         "a dry run of prune counts the states that it would remove",
                         "catalog/CatalogPruner.removeStates",
                         "addAll",
                         "the dry run has announced",
                         Feature.PRUNE),
                 replaced(
-                        5,
+                        9,
                         "prune keeps what removed files in segments name",
                         "catalog/StateInodes.readAll",
                         "existing",
@@ -113,21 +113,21 @@ class ArchiveMistakesTest {
                         "catalog/WithRemovedInodes",
                         Feature.PRUNE),
                 leftOut(
-                        5,
+                        9,
                         "prune keeps a pack that it has written anew",
                         "prune/Repacker.finish",
                         "add",
                         "after prune|larger",
                         Feature.PRUNE),
                 leftOut(
-                        74,
+                        22,
                         "a pinned file is released",
-                        "release/Releaser.held",
+                        "release/Holds.held",
                         "pinnedUntil",
                         "it is pinned",
                         Feature.WISHES),
                 leftOut(
-                        14,
+                        17,
                         "a file that a rule leaves out gets no mark",
                         "copy/CopyPlanner.markExcluded",
                         "change",

@@ -101,7 +101,7 @@ final class ArchiveSimulation {
         }
     }
 
-    private static List<SimulatedStore> stores(World world, long fsid, Path folder) throws IOException {
+    static List<SimulatedStore> stores(World world, long fsid, Path folder) throws IOException {
         List<SimulatedStore> stores = new ArrayList<>();
         Path directory = world.has(Feature.DIRECTORY)
                 ? Files.createTempDirectory(folder, "seed").resolve("store")

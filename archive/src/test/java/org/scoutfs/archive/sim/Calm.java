@@ -125,7 +125,7 @@ final class Calm {
             return life.programs.areOver()
                     && life.machines.stream()
                             .allMatch(machine -> machine.processes.stream()
-                                    .allMatch(process -> process.isEnded() || process == agents.on(machine)));
+                                    .allMatch(process -> process.isEnded() || agents.goesOn(process)));
         });
     }
 
@@ -252,6 +252,17 @@ final class Calm {
     private void archiveKnownChanges() throws Exception {
         Map<SimulatedStore, SimulatedStore.Costs> before = new HashMap<>();
         world.stores.forEach(store -> before.put(store, store.costs()));
+        world.stores.forEach(store -> store.packReads.clear());
+        Map<SimulatedStore, Long> lacked = new HashMap<>();
+        for (SimulatedStore store : world.stores) {
+            // A store with a limit may still take a large file if most of it is holes.
+            lacked.put(
+                    store,
+                    missing(store, true).stream()
+                            .mapToLong(file -> OBJECT_BYTES + file.contents.bytes.storedBytes())
+                            .sum());
+        }
+        int releases = world.events.getOrDefault(Event.RELEASE, 0);
         long startSeconds = world.seconds();
         long allowed = OBJECT_BYTES + life.cluster.call(() -> life.user.addFile(first.node.vfs()));
         life.cluster.run(life.programs::sync);
@@ -260,16 +271,17 @@ final class Calm {
             allowed += saveBusyFiles();
         }
         awaitArchived();
+        long lastBatchNanos = world.nanos.getAsLong() - TimeUnit.MILLISECONDS.toNanos(250);
         stopAgents();
         for (SimulatedStore store : world.stores) {
             SimulatedStore.Costs costs = store.costs().since(before.get(store));
             world.require(
-                    costs.stored() <= allowed,
+                    costs.stored() <= allowed + lacked.get(store),
                     "%s has got %d bytes for changes that justify %d",
                     store,
                     costs.stored(),
                     allowed);
-            // one check may be cut off by the stop; one that finds damage or a change releases nothing
+            // The stop may cut off the check of one batch. A check that finds damage or a change releases nothing.
             long largest = files().stream()
                     .mapToLong(file -> file.contents.bytes.storedBytes())
                     .max()
@@ -277,8 +289,11 @@ final class Calm {
             boolean keeps = agents.policy.highPercent() > 100
                     && (!agents.policy.byAge() || agents.policy.afterSeconds() == Agents.MONTH_SECONDS);
             long mayFetch = costs.released()
-                    + (keeps && costs.released() == 0 ? 0 : largest + OBJECT_BYTES)
-                    + costs.released() / 32;
+                    + (keeps && costs.released() == 0
+                            ? 0
+                            : Math.max(largest + OBJECT_BYTES, store.fetchedSince(lastBatchNanos)))
+                    + costs.released() / 32
+                    + gaps(List.of(store), world.events.getOrDefault(Event.RELEASE, 0) - releases);
             world.require(
                     costs.fetched() <= mayFetch || world.damaged || world.has(Feature.BUSY_FILES) || refusesObjects(),
                     "%d bytes were fetched from %s to release %d",
@@ -402,7 +417,7 @@ final class Calm {
         Machine machine = world.any(life.machines);
         files().forEach(file -> life.programs.readUnchanged(machine, file));
         life.await("all files are read", life.programs::areOver);
-        long allowed = (world.damaged ? 3 * needed : needed) + gaps(packed);
+        long allowed = (world.damaged ? 3 * needed : needed) + gaps(world.stores, packed);
         world.require(
                 fetched() - before <= allowed, "recalls have fetched %d bytes, not %d", fetched() - before, allowed);
     }
@@ -416,9 +431,9 @@ final class Calm {
     }
 
     /** A read of neighbours includes what lies between them. Only each request that this saves may cost one gap. */
-    private long gaps(int packedFiles) {
+    private long gaps(List<SimulatedStore> stores, int packedFiles) {
         List<Integer> reads =
-                world.stores.stream().flatMap(store -> store.packReads.stream()).toList();
+                stores.stream().flatMap(store -> store.packReads.stream()).toList();
         return reads.stream()
                 .sorted(Comparator.reverseOrder())
                 .limit(Math.max(0, packedFiles - reads.size()))

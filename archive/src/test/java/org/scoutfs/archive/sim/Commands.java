@@ -180,17 +180,18 @@ final class Commands {
 
     /** @param damaged gets how many copies and states are */
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
+        long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
             Verifier verifier =
                     new Verifier(context, context.stores().store(store.direct().id()), repair);
             verifier.verifyAll();
             verifier.finish();
             if (verifier.damaged() > 0) {
-                // a restored file may be in only one of the stores
-                world.require(
-                        world.damaged || world.restored && world.stores.size() > 1,
-                        "verify finds damage: %s",
-                        process.said());
+                // A restored file may be in only one of the stores.
+                if (!world.restored || world.stores.size() == 1) {
+                    world.require(store.everDamaged, "verify finds damage in the sound %s: %s", store, process.said());
+                    requireReasons(process, ": ", 0, start);
+                }
                 world.count(Event.DAMAGE_FOUND);
             }
             if (process.said().contains("; made anew")) {

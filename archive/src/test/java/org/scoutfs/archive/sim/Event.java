@@ -82,6 +82,31 @@ enum Event {
     RESTORE_FINDS_OTHER_STORE,
     UNFILLED_FILE_LISTED,
 
+    // only with a data device that fills
+    WRITER_WAITED,
+    WRITER_WITHOUT_AGENT_WAITED,
+    WAIT_INTERRUPTED,
+    APPEND_RECALLED,
+    READ_THROUGH,
+    REQUESTS_STOPPED,
+    NO_ROOM_WITHOUT_AGENT,
+    NO_ROOM_WITHOUT_STORE,
+    NO_ROOM_BESIDE_PINS,
+    NO_ROOM_FOR_HUGE_FILE,
+    // only with a backlog for several hosts
+    BATCH_COPIED,
+    BATCH_STAGED,
+    BATCH_VERIFIED,
+    BATCH_RELEASED,
+    CHANGED_AT_MOVER,
+    DAMAGE_AT_MOVER,
+    LARGE_FILE_AT_MOVER,
+    MOVER_KILLED,
+    MOVER_STOPPED,
+    MOVER_CRASHED,
+    MOVER_SLOW,
+    GIVER_KILLED,
+    BATCH_MARKS_GONE,
     // only with tape
     TWO_TAPE_STORES,
     TAPE_BESIDE_BUCKET,
@@ -121,7 +146,15 @@ enum Event {
     IDLE_DRIVES;
 
     static Set<Event> withoutTape() {
-        return EnumSet.complementOf(ofTape());
+        return EnumSet.range(WRITE, UNFILLED_FILE_LISTED);
+    }
+
+    static Set<Event> ofSpace() {
+        return EnumSet.range(WRITER_WAITED, NO_ROOM_FOR_HUGE_FILE);
+    }
+
+    static Set<Event> ofMovers() {
+        return EnumSet.range(BATCH_COPIED, BATCH_MARKS_GONE);
     }
 
     static EnumSet<Event> ofTape() {

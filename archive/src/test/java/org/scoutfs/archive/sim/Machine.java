@@ -19,6 +19,10 @@ final class Machine {
     /** By how much its time of day is wrong. */
     long wrongSeconds;
 
+    /** What its link to all stores carries, in both directions together; 0 for any amount. */
+    long linkBytesPerSecond;
+
+    private long linkFreeNanos;
     private final World world;
     private final Cluster cluster;
 
@@ -36,6 +40,20 @@ final class Machine {
 
     ProcessLife process(ProcessLife.Role role) {
         return new ProcessLife(world, this, role, world.tape == null ? node.clock : new PacedClock(node.clock));
+    }
+
+    /** Takes the time that some contents need on its link. Transfers share the link piece by piece. */
+    void transfer(ProcessLife process, long bytes) {
+        if (bytes > 0 && world.transferNanos > 0) {
+            process.sleep(world.transferNanos);
+        }
+        for (long left = bytes; left > 0 && linkBytesPerSecond > 0; ) {
+            long piece = Math.min(left, linkBytesPerSecond / 4 + 1);
+            long now = world.nanos.getAsLong();
+            linkFreeNanos = Math.max(linkFreeNanos, now) + SECONDS.toNanos(piece) / linkBytesPerSecond;
+            process.sleep(linkFreeNanos - now);
+            left -= piece;
+        }
     }
 
     /** For the simulation's own use. */

@@ -19,6 +19,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
@@ -40,6 +41,7 @@ final class ProcessLife {
     final Machine machine;
     final AgentLog log;
 
+    final MemoryBudget memory;
     /** Cannot write to stores, as with a read-only mount or key. */
     boolean readOnly;
 
@@ -85,9 +87,21 @@ final class ProcessLife {
         /** Dry runs and status: they change nothing. */
         QUERY;
 
+        /**
+         * The archiver of a tape store itself stages a file that has changed while it was offline, in order to copy it.
+         */
+        static String purposeOfThread() {
+            String thread = Thread.currentThread().getName();
+            boolean copies = thread.equals("archive-store")
+                    && StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getMethodName().equals("stageFirst")));
+            return copies ? "archive-copy" : thread;
+        }
+
         /** Whether the present thread of such a process may have to read cold contents. */
         boolean mayOrderRestores() {
-            String thread = Thread.currentThread().getName();
+            String thread = purposeOfThread();
             return switch (this) {
                 case AGENT -> thread.matches("archive-(stage|request|copy|tape|recall|job).*");
                 case STAGE, VERIFY, RESTORE, RETIRE, JOB -> true;
@@ -109,6 +123,7 @@ final class ProcessLife {
         this.world = world;
         this.machine = machine;
         this.role = role;
+        this.memory = new MemoryBudget(world.memoryBytes);
         PrintWriter out = new PrintWriter(new Lines());
         this.log = new AgentLog(out, out, false);
         this.host = new ForwardingHost(machine.node.host.by(clock)) {
@@ -116,8 +131,7 @@ final class ProcessLife {
             public Thread platform(String name, Runnable body) {
                 threads++;
                 // The name of a thread tells on whose behalf it calls a store.
-                String own =
-                        name.equals("archive-call") ? Thread.currentThread().getName() + "-call" : name;
+                String own = name.matches("archive-(call|transfer)") ? Role.purposeOfThread() + "-call" : name;
                 return super.platform(own, () -> {
                     try {
                         body.run();

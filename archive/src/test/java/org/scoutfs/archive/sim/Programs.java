@@ -23,7 +23,7 @@ final class Programs {
         this.machines = machines;
     }
 
-    private void start(Machine machine, String name, Simulation.Body body) {
+    void start(Machine machine, String name, Simulation.Body body) {
         running++;
         machine.node.host.threads().virtual(name, () -> {
             try {

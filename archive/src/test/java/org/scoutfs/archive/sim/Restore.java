@@ -188,7 +188,9 @@ final class Restore {
         world.require(at == null || state.unixSeconds() <= at, "a restore as of %s takes %s", at, state);
         for (SimulatedStore store : world.stores) {
             CatalogState other = soundState(store);
-            if (other != null && !source.misdated.contains(state) && !store.misdated.contains(other)) {
+            // The names of states have nothing else by which they could be ordered.
+            boolean ties = other != null && CatalogState.NEWEST_FIRST.compare(state, other) == 0;
+            if (other != null && !ties && !source.misdated.contains(state) && !store.misdated.contains(other)) {
                 TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
                 world.require(
                         chosen.moments.last() >= moments.first(),

@@ -11,10 +11,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.TestStores;
@@ -32,11 +35,13 @@ import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StagedParts;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.TestHost;
@@ -112,7 +117,10 @@ sealed class SimulatedStore permits TapeStore {
     long requests;
 
     long storedBytes;
-    long fetchedBytes;
+    private long fetchedBytes;
+
+    /** What had been fetched up to each time. */
+    private final NavigableMap<Long, Long> fetchedUntil = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     /** The length of each read of a pack. */
     final List<Integer> packReads = new ArrayList<>();
@@ -125,6 +133,7 @@ sealed class SimulatedStore permits TapeStore {
     private final String name;
     private final Map<String, Long> modified = new HashMap<>();
     private final Map<ObjectName, Long> damagedNanos = new HashMap<>();
+    private final Map<String, NavigableSet<Long>> stagedNanos = new HashMap<>();
     private final Map<Place, SparseBytes> copies = new HashMap<>();
     private final Set<String> damagedObjects = new TreeSet<>();
 
@@ -133,6 +142,9 @@ sealed class SimulatedStore permits TapeStore {
 
     private final Set<String> damagedSegments = new TreeSet<>();
     private final ArchiveStore direct;
+
+    /** Whether anything in this store was ever damaged. */
+    boolean everDamaged;
 
     /** @param directory null for a store in memory */
     SimulatedStore(World world, int id, long fsid, @Nullable Path directory) throws IOException {
@@ -196,7 +208,8 @@ sealed class SimulatedStore permits TapeStore {
         return ArchiveStore.open(
                 new StoreClient(this, process, split ? StoreClient.Holds.CONTROL : StoreClient.Holds.ALL),
                 _ -> new StoreClient(this, process, StoreClient.Holds.CONTENTS),
-                world.random.nextLong());
+                world.random.nextLong(),
+                StoreLinks.of(process.host(), process.memory));
     }
 
     /** For the simulation's own use: nothing fails, is cold, takes time or is counted. */
@@ -350,6 +363,20 @@ sealed class SimulatedStore permits TapeStore {
 
     void countAsDamaged(ArchiveRecord record) {
         damagedNanos.put(record.object(), world.nanos.getAsLong());
+        noteDamage();
+    }
+
+    void fetched(long bytes) {
+        fetchedBytes += bytes;
+        fetchedUntil.put(world.nanos.getAsLong(), fetchedBytes);
+    }
+
+    long fetchedSince(long nanos) {
+        return fetchedBytes - fetchedUntil.lowerEntry(nanos).getValue();
+    }
+
+    void noteDamage() {
+        everDamaged = true;
         world.damaged = true;
     }
 
@@ -357,6 +384,20 @@ sealed class SimulatedStore permits TapeStore {
         byte[] bytes = objects.get(object);
         bytes[(int) at]++;
         objects.put(object, bytes);
+    }
+
+    /** Notes that the present thread has read an object in order to stage from it. */
+    void staged(String object) {
+        stagedNanos.computeIfAbsent(object, _ -> new TreeSet<>()).add(world.nanos.getAsLong());
+    }
+
+    /** Whether a bucket's object with a copy was read for staging within the last hour, and damaged afterwards. */
+    boolean wasDamagedAfterStaging(ArchiveRecord record) {
+        NavigableSet<Long> staged = stagedNanos.get(damagedIn.get(record.object()));
+        Long last = staged == null ? null : staged.floor(damagedNanos.get(record.object()));
+        return last != null
+                && objects.isRemote()
+                && world.nanos.getAsLong() - last < TimeUnit.SECONDS.toNanos(StagedParts.TRUST_SECONDS);
     }
 
     /** Whether a process has checked the object with a copy, not before a time, and the copy was damaged afterwards. */
@@ -400,7 +441,7 @@ sealed class SimulatedStore permits TapeStore {
         String segment = world.any(segments(state));
         flip(segment, world.random.nextLong(objects.info(segment).bytes()));
         damagedSegments.add(segment);
-        world.damaged = true;
+        noteDamage();
         world.count(Event.CATALOG_DAMAGED);
         world.note(name + " " + segment);
     }

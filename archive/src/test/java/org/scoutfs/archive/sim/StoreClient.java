@@ -137,6 +137,7 @@ final class StoreClient implements ObjectStorage {
             public void write(ByteBuffer more) throws IOException {
                 process.beforeCall();
                 failIf(store.fault == SimulatedStore.Fault.DOWN, Event.STORE_DOWN);
+                process.machine.transfer(process, SimulatedStore.isContents(name) ? more.remaining() : 0);
                 byte[] array = new byte[more.remaining()];
                 more.get(array);
                 bytes.writeBytes(array);
@@ -209,9 +210,15 @@ final class StoreClient implements ObjectStorage {
         request("read", name);
         requireWarm(name);
         checked(name);
+        if (process != null && ProcessLife.Role.purposeOfThread().matches("archive-(stage|copy).*")) {
+            store.staged(name);
+        }
         int bytes = to.remaining();
         objects.read(name, position, to);
-        store.fetchedBytes += SimulatedStore.isContents(name) ? bytes : 0;
+        if (process != null && SimulatedStore.isContents(name)) {
+            process.machine.transfer(process, bytes);
+        }
+        store.fetched(SimulatedStore.isContents(name) ? bytes : 0);
         if (name.startsWith("packs/")) {
             store.packReads.add(bytes);
         }

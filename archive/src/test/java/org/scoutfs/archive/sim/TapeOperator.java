@@ -65,7 +65,9 @@ final class TapeOperator {
     private void work() throws Exception {
         // a store may have been lost since it asked
         room.exhausted.retainAll(world.stores);
-        for (TapeStore store : List.copyOf(room.exhausted)) {
+        // Without a robot, a blank cartridge keeps a wanted one out of the drive, so they take turns.
+        boolean wantedFirst = !room.hasRobot() && !room.exhausted.isEmpty() && !room.asked.isEmpty() && world.oneIn(2);
+        for (TapeStore store : wantedFirst ? List.<TapeStore>of() : List.copyOf(room.exhausted)) {
             label(store);
         }
         for (String barcode : List.copyOf(room.asked)) {

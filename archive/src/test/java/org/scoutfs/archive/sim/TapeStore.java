@@ -286,7 +286,7 @@ final class TapeStore extends SimulatedStore {
             }
         });
         damagedCartridges.add(barcode);
-        world.damaged = true;
+        noteDamage();
         forgetCopies();
     }
 

@@ -44,10 +44,14 @@ final class VolumeLife implements AutoCloseable {
     private final World world;
 
     VolumeLife(World world, RandomUser user, int hosts) throws Exception {
+        this(world, user, hosts, Cluster.DATA_BYTES);
+    }
+
+    VolumeLife(World world, RandomUser user, int hosts, long dataBytes) throws Exception {
         this.world = world;
         this.user = user;
         this.fsid = world.random.nextLong();
-        this.cluster = Cluster.withFsid(world.random.nextLong(), 1, fsid);
+        this.cluster = Cluster.withFsid(world.random.nextLong(), 1, fsid, dataBytes);
         cluster.simulation.repeatExactly();
         cluster.simulation.advance(world.nanos.getAsLong());
         world.nanos = cluster.simulation.clock()::nanoTime;
@@ -55,7 +59,7 @@ final class VolumeLife implements AutoCloseable {
             world.tape.clock.follow(cluster.simulation.clock());
         }
         machines.add(new Machine(world, cluster, cluster.member(0)));
-        if (hosts > 1) {
+        while (machines.size() < hosts) {
             machines.add(new Machine(world, cluster, cluster.client()));
         }
         this.programs = new Programs(world, user, machines);
@@ -224,6 +228,8 @@ final class VolumeLife implements AutoCloseable {
     public void close() {
         try (cluster) {
             cutPower();
+            // A thread that hands a lock over sleeps for a millisecond before it sees the end of its mount.
+            cluster.simulation.advance(TimeUnit.MILLISECONDS.toNanos(2));
         } catch (Exception e) {
             throw new AssertionError(e);
         }

@@ -80,6 +80,15 @@ final class WatchedVolume {
                             }
                         }
                         Object result = invoke(object, method, arguments);
+                        if (name.equals("setRecord")) {
+                            noteRecord((String) arguments[0], (String) arguments[1]);
+                        } else if (name.equals("setRecords")) {
+                            for (Object item : (List<?>) arguments[1]) {
+                                if (item instanceof FileRequest.Item file && ((Set<?>) result).contains(file.ino())) {
+                                    noteRecord((String) arguments[0], NameText.decode(file.value()));
+                                }
+                            }
+                        }
                         if (process.isKilled() && result instanceof AutoCloseable opened) {
                             opened.close();
                         }
@@ -111,19 +120,28 @@ final class WatchedVolume {
         }
     }
 
-    private void checkRecord(String attribute, String text) throws IOException {
+    private void noteRecord(String attribute, String text) {
         ArchiveRecord record = ArchiveRecord.parse(text);
         for (SimulatedStore store : world.stores) {
             if (record != null
                     && store instanceof TapeStore tape
+                    && attribute.equals(store.direct().recordName())) {
+                tape.recorded(record);
+            }
+        }
+    }
+
+    private void checkRecord(String attribute, String text) throws IOException {
+        ArchiveRecord record = ArchiveRecord.parse(text);
+        for (SimulatedStore store : world.stores) {
+            if (record != null
+                    && store instanceof TapeStore
                     && record.store() == store.direct().id()) {
                 world.require(
                         store.read(record) != null || store.wasDamaged(record),
                         "a record names %s, which no drive has confirmed",
                         record.place());
-                if (attribute.equals(store.direct().recordName())) {
-                    tape.recorded(record);
-                } else {
+                if (!attribute.equals(store.direct().recordName())) {
                     // The file has changed under the writer, so this copy does not count.
                     world.tape.interruptions++;
                 }
@@ -134,6 +152,7 @@ final class WatchedVolume {
     /** A request ends only with its file's new state, or with a failure. */
     private void check(AttributeChange change) throws FsException {
         world.require(process.role != ProcessLife.Role.QUERY, "a dry run makes %s", change);
+        world.batches.see(process, change);
         IndexMark mark = IndexMark.parse(change.name());
         if (change.name().equals(FailureMark.NAME) && change.value() != null) {
             failed.add(change.ino());
@@ -197,12 +216,13 @@ final class WatchedVolume {
                 unsound);
     }
 
-    /** Only damage that came after this process has checked that copy can be missed, and the check has to be recent. */
+    /** Only damage that came after a recent check of that copy can be missed. Staging from a bucket is a check too. */
     private boolean mayBeMissed(SimulatedStore store, ArchiveRecord record, long openedNanos) {
         // The files of a batch are checked before each is opened for its release.
         long checkedNanos = openedNanos - Wishes.CHECK_NANOS;
-        return store.wasDamagedAfterCheck(
-                record, process, checkedNanos - (store.coldAfterSeconds < 0 ? 0 : CHECK_NANOS));
+        return store.wasDamagedAfterStaging(record)
+                || store.wasDamagedAfterCheck(
+                        record, process, checkedNanos - (store.coldAfterSeconds < 0 ? 0 : CHECK_NANOS));
     }
 
     private static boolean keepsStub(Stub stub, VolumeFile.@Nullable Range range, long size) {

@@ -2,17 +2,20 @@ package org.scoutfs.archive.sim;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.rules.StoredRules;
+import org.scoutfs.archive.rules.Stub;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
+import org.scoutfs.bulk.UserAnswer;
 import org.scoutfs.bulk.UserRequest;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Capability;
@@ -26,6 +29,9 @@ final class Wishes {
     static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int USERS = 3;
+
+    /** The files outside of the history, which go to all stores and may be released. */
+    final Set<Long> unruled = new HashSet<>();
 
     private final World world;
     private final List<Period> periods = new ArrayList<>();
@@ -109,11 +115,26 @@ final class Wishes {
         try {
             UserRequest request =
                     ino == Volume.ROOT ? UserRequest.tree(argument) : UserRequest.list(argument, List.of(""));
-            return request.run(order, vfs, who, ino).entries().stream()
-                    .noneMatch(entry -> entry.kind() == BulkEntry.Kind.FAILED);
+            boolean complete = true;
+            while (!request.isEmpty()) {
+                UserAnswer answer = request.run(order, vfs, who, ino);
+                complete &= answer.entries().stream().noneMatch(entry -> entry.kind() == BulkEntry.Kind.FAILED);
+                request = request.after(answer);
+            }
+            return complete;
         } finally {
             vfs.forget(ino, 1);
         }
+    }
+
+    /** Pins one file as root. */
+    void pin(Machine machine, long ino, long seconds) throws FsException {
+        world.require(order(machine, 0, BulkOrder.PIN, world.seconds() + seconds, ino), "inode %d is not pinned", ino);
+        pins.put(ino, new Pin(world.nanos.getAsLong(), world.seconds() + seconds));
+    }
+
+    void askForAll(Machine machine, BulkOrder order) throws FsException {
+        order(machine, 0, order, 0, Volume.ROOT);
     }
 
     /** The volume went back to a snapshot or a state. */
@@ -135,6 +156,9 @@ final class Wishes {
 
     /** What a process that releases a file now can have found out about it. */
     List<KnownRules.Verdict> recent(long ino) {
+        if (unruled.contains(ino)) {
+            return List.of(new KnownRules.Verdict(world.stores, true, Stub.NONE));
+        }
         return since(ino, world.nanos.getAsLong() - CHECK_NANOS);
     }
 

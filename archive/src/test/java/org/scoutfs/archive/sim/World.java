@@ -2,6 +2,7 @@ package org.scoutfs.archive.sim;
 
 import com.google.errorprone.annotations.FormatMethod;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,6 +24,7 @@ final class World {
     final Random random;
     final TreeHistory history = new TreeHistory();
     final Wishes wishes = new Wishes(this);
+    final SeenBatches batches = new SeenBatches(this);
     final Map<Event, Integer> events = new EnumMap<>(Event.class);
 
     /** Those that have not been lost. */
@@ -43,6 +45,12 @@ final class World {
     /** Whether the present volume was made of a store. */
     boolean restored;
 
+    /** The budget of each process for transfers. It is small enough to run out, and sets the size of batches. */
+    long memoryBytes = 32L << 20;
+
+    /** Each read or write of contents takes so much longer. */
+    long transferNanos;
+
     /** Null in a seed without tape. */
     final @Nullable TapeRoom tape;
 
@@ -58,14 +66,25 @@ final class World {
     private @Nullable AssertionError finding;
 
     World(long seed, boolean withTape, Consumer<String> log) {
+        this(seed, withTape, EnumSet.allOf(Feature.class), log);
+    }
+
+    /** @param allowed the features that the seed may draw */
+    World(long seed, boolean withTape, Set<Feature> allowed, Consumer<String> log) {
         this.seed = seed;
         this.log = log;
         this.random = random(seed);
         this.features = Feature.draw(random);
+        features.retainAll(allowed);
         if (withTape) {
             TapeFeature.adapt(features, random);
         }
         note("features " + features);
+        if (features.contains(Feature.TWO_HOSTS) && seed % 2 == 0) {
+            // Then a few files are a backlog, of which the other host gets some.
+            memoryBytes = 16;
+            transferNanos = TimeUnit.MILLISECONDS.toNanos(1200);
+        }
         this.pace = withTape ? PacedClock.PACE : 1;
         this.tape = withTape ? new TapeRoom(this) : null;
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.MemorySegment;
@@ -31,6 +32,8 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.transfer.MemoryBudget;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -73,6 +76,11 @@ final class RecallFixture {
     }
 
     RecallFixture(Path directory) throws Exception {
+        this(directory, false);
+    }
+
+    /** @param bucket whether the store is a bucket, with transfers in flight */
+    RecallFixture(Path directory, boolean bucket) throws Exception {
         this.cluster = new Cluster(1, 1);
         this.node = cluster.member(0);
         cluster.run(node::mount);
@@ -80,8 +88,14 @@ final class RecallFixture {
         this.volume = new EmbeddedVolume(node.host, node.get(), cluster.meta::open);
         TestStores.createPacked(directory.resolve("store"), 8, volume.fsid());
         this.storage = new TestStorage(directory.resolve("store"));
-        this.store = storage.open();
+        storage.writtenSeconds = bucket ? 1 : 0;
+        this.store = bucket ? openAgain() : storage.open();
         this.staging = staging(volume);
+    }
+
+    /** Opens the store as another process would. */
+    ArchiveStore openAgain() throws IOException {
+        return storage.open(StoreLinks.of(node.host, new MemoryBudget(256 << 20)));
     }
 
     Staging staging(Volume on) throws FsException {

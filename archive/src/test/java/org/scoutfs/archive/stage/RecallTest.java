@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.Workers;
@@ -72,6 +74,30 @@ class RecallTest {
 
             assertThat(f.online(files)).isEqualTo(files);
             assertThat(f.storage.reads).hasSize(2);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProgramThatReadsInAnotherOrderOnAFullDeviceDoesNotGetTheSameFilesAgainAndAgain(boolean backwards)
+            throws Exception {
+        f.run(() -> {
+            List<Long> files = new ArrayList<>(f.released(48, BLOCK).reversed());
+            if (!backwards) {
+                Collections.shuffle(files, new Random(1));
+            }
+            Volume.Space little = new Volume.Space(1000L * BLOCK, 340L * BLOCK);
+            stager = new ProgramRecalls(TestContexts.queue(f.staging(f.withSpace(() -> little))), true);
+
+            for (long ino : files) {
+                assertThat(read(ALICE, List.of(ino))).isEqualTo("done");
+                for (long online : f.online(files)) {
+                    f.release(online);
+                }
+                f.pause(1);
+            }
+
+            assertThat(f.log.get(AgentCount.FILES_STAGED)).isLessThanOrEqualTo(2L * files.size());
         });
     }
 
@@ -183,6 +209,20 @@ class RecallTest {
             assertThat(read(ALICE, files.subList(0, 3))).isEqualTo("done");
 
             assertThat(f.online(files)).hasSize(3);
+        });
+    }
+
+    @Test
+    void fewerFilesAreReadAheadIntoLittleSpace() throws Exception {
+        f.run(() -> {
+            List<Long> files = f.released(20, 256 << 10);
+            long reserve = new Volume.Space(100 << 20, 0).reserveBytes();
+            Volume little = f.withSpace(() -> new Volume.Space(100 << 20, 2 * reserve + (3 << 20)));
+            stager = new ProgramRecalls(TestContexts.queue(f.staging(little)), true);
+
+            assertThat(read(ALICE, files.subList(0, 2))).isEqualTo("done");
+
+            assertThat(f.online(files)).isEqualTo(files.subList(0, 3));
         });
     }
 

@@ -46,6 +46,11 @@ class RequestedRecallsTest {
     }
 
     @Test
+    void aNameInAMessageCannotEndItsLine() throws Exception {
+        f.run(() -> assertThat(f.volume.name(f.directory("two\nlines"))).isEqualTo("/two\\x0alines"));
+    }
+
+    @Test
     void aPackComesWithOneRequestAndTheMarksOfAllUsersGo() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(300, 100);

@@ -22,6 +22,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.verify.Verifier;
@@ -85,8 +86,10 @@ class StageLimitsTest {
     @Test
     void theWatermarkMakesRoomBeforeRecallsStop() {
         free(PART);
-        assertThat(new ReleasePolicy(-1, 99, 98, 0).excess(f.volume.space)).isPositive();
-        assertThat(ReleasePolicy.NEVER.excess(f.volume.space)).isZero();
+        assertThat(new ReleasePolicy(-1, 99, 98, 0).excess(f.volume.space, Pressure.none(f.clock)))
+                .isPositive();
+        assertThat(ReleasePolicy.NEVER.excess(f.volume.space, Pressure.none(f.clock)))
+                .isZero();
     }
 
     @Test

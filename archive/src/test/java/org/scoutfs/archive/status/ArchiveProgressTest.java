@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress.Agent;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 
 /** Others see whether somebody archives, and do not disturb him. */
@@ -57,6 +60,16 @@ class ArchiveProgressTest {
                 .containsExactly(
                         Map.entry(ArchiveTrouble.STORE, "No space left on device"),
                         Map.entry(ArchiveTrouble.ARCHIVING, "/a: no permission"));
+    }
+
+    @Test
+    void theRatesOfAgentsThatHaveJustReportedAreAddedUp() {
+        List<Map<String, String>> reported = Stream.of(
+                        "time 1000\n", "time 990\n", "time 900\n", "time 1000\nonce true\n")
+                .map(head -> new AgentStatuses.Status("agent", head + new Rates(5, 7).lines(), 0).values())
+                .toList();
+
+        assertThat(Rates.of(reported, 1000)).isEqualTo(new Rates(10, 14));
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.format.Timespec;
 
 /** Contents leave the last room of a directory to control data. */
@@ -29,7 +30,11 @@ class ReserveTest {
     private ArchiveStore open() throws IOException {
         DirectoryStorage storage = new DirectoryStorage(dir, 1);
         return ArchiveStore.open(
-                storage, _ -> storage, 1, _ -> new Reserve("here", () -> new Reserve.Room(TOTAL_BYTES, freeBytes)));
+                storage,
+                _ -> storage,
+                1,
+                StoreLinks.serial(),
+                _ -> new Reserve("here", () -> new Reserve.Room(TOTAL_BYTES, freeBytes)));
     }
 
     private static void write(ArchiveStore store, int size) throws IOException {

@@ -74,6 +74,22 @@ class StoreLifeTest {
     }
 
     @Test
+    void aChangeOfTrafficEndsNoSessionAndSoNoTransfer() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            v.awaitCopies(v.create("/f", 100), A);
+            Traffic traffic = new Traffic(1 << 20, 2 << 20, true);
+
+            f.change(settings -> settings.with(settings.store(A).withTraffic(traffic)));
+            v.pause(10);
+
+            assertThat(ArchiveSettings.read(v.volume).traffic(A)).isEqualTo(traffic);
+            assertThat(v.lines.toString()).containsOnlyOnce("this agent archives");
+        });
+    }
+
+    @Test
     void aStoreThatARestoredVolumeHasYetToAdoptIsStillNeeded() throws Exception {
         f.run(() -> {
             f.add(A, B);
@@ -140,6 +156,28 @@ class StoreLifeTest {
             f.hanging.clear();
             v.awaitCopies(later, A, B);
             assertThat(v.lines.toString()).doesNotContain("has died");
+        });
+    }
+
+    @Test
+    void aStoreThatComesBackAndHangsAgainHoldsUpNoReader() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            long file = v.create("/f", 100);
+            v.awaitCopies(file, A, B);
+            f.release(file);
+            v.stop();
+            f.hanging.add(A);
+            f.start();
+            v.await("the start", () -> v.lines.toString().contains("going on without the store"));
+
+            f.hangsAtOpen(A, 3);
+            v.await("the next session", () -> f.hanging.contains(A));
+
+            long start = v.now();
+            v.read(file);
+            assertThat(v.now() - start).as("%s", v.lines).isLessThanOrEqualTo(10);
         });
     }
 

@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +40,7 @@ public final class StoresFixture implements AutoCloseable {
 
     private final Path directory;
     private long processes = 10;
+    private final Map<Long, Integer> opensLeft = new ConcurrentHashMap<>();
 
     /** A test, which runs on a thread of the simulation. */
     @FunctionalInterface
@@ -84,11 +86,20 @@ public final class StoresFixture implements AutoCloseable {
         v.start(this::open);
     }
 
+    /** Lets a store answer, until it is opened for the given time. */
+    public void hangsAtOpen(long id, int opens) {
+        opensLeft.put(id, opens);
+        hanging.remove(id);
+    }
+
     private ArchiveStore open(String place) throws IOException {
         long id = Stream.of(A, B, C)
                 .filter(one -> path(one).toString().equals(place))
                 .findFirst()
                 .orElseThrow();
+        if (Objects.equals(opensLeft.computeIfPresent(id, (_, left) -> left - 1), 0)) {
+            hanging.add(id);
+        }
         DirectoryStorage real = new DirectoryStorage(path(id), ++processes);
         InvocationHandler handler = (_, method, arguments) -> {
             while (hanging.contains(id) && List.of(method.getExceptionTypes()).contains(IOException.class)) {

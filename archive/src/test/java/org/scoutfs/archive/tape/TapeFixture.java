@@ -86,9 +86,9 @@ public final class TapeFixture {
 
     public final StringWriter lines = new StringWriter();
     public final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
-    public final Cluster cluster = new Cluster(1, 1);
-    public final List<Cluster.Node> nodes = List.of(cluster.member(0), cluster.client());
-    public final Host host = nodes.getFirst().host;
+    public final Cluster cluster;
+    public final List<Cluster.Node> nodes;
+    public final Host host;
     public final SimulatedLibrary library;
     public final Map<String, SimulatedCartridge> cartridges = new TreeMap<>();
 
@@ -102,6 +102,9 @@ public final class TapeFixture {
 
     /** For the agents that are started from now on. */
     public boolean stageOnly;
+
+    public ReleasePolicy policy = ReleasePolicy.NEVER;
+    public long waitSeconds = 60;
 
     private final Path directory;
     private final Map<Agent, FutureTask<Boolean>> agents = new LinkedHashMap<>();
@@ -118,6 +121,13 @@ public final class TapeFixture {
     }
 
     public TapeFixture(Path directory, Timing timing, int drives) throws Exception {
+        this(directory, timing, drives, new Cluster(1, 1));
+    }
+
+    public TapeFixture(Path directory, Timing timing, int drives, Cluster cluster) throws Exception {
+        this.cluster = cluster;
+        this.nodes = List.of(cluster.member(0), cluster.client());
+        this.host = nodes.getFirst().host;
         this.directory = directory;
         cluster.mountAll(nodes);
         this.library = new SimulatedLibrary(host, timing, drives, 30, 2);
@@ -212,8 +222,8 @@ public final class TapeFixture {
             throws IOException {
         Path place = directory.resolve(name);
         TapeAccess access = access(0);
-        TapeSettings settings =
-                new TapeSettings(TAPE_HOST, Library.find(access.bus().get(), null), limits, 60, 64 << 10, Set.of());
+        TapeSettings settings = new TapeSettings(
+                TAPE_HOST, Library.find(access.bus().get(), null), limits, waitSeconds, 64 << 10, Set.of());
         ids += 2;
         new NewStore(ids, volume.fsid(), false).create(new DirectoryStorage(place, 1), settings);
         places.add(place);
@@ -246,8 +256,7 @@ public final class TapeFixture {
     }
 
     private Agent agent(int node, boolean once, Agent.Opener opener, Host on) throws IOException {
-        AgentOptions options = new AgentOptions(
-                "/volume", new ReleasePolicy(-1, 101, 101, 0), stageOnly, once, false, 1, 2, 5000, 1000, 60_000, 0);
+        AgentOptions options = new AgentOptions("/volume", policy, stageOnly, once, false, 1, 2, 5000, 1000, 60_000, 0);
         return new Agent(TestContexts.named(stores()), options, on, log, opener, TapeWork.of(access(node)));
     }
 
@@ -319,6 +328,10 @@ public final class TapeFixture {
         byte[] all = Arrays.copyOf(contents.get(ino), Math.max(contents.get(ino).length, offset + size));
         System.arraycopy(bytes, 0, all, offset, size);
         contents.put(ino, all);
+    }
+
+    public byte[] contents(long ino) {
+        return contents.get(ino);
     }
 
     public VolumeIndexes indexes() throws FsException {

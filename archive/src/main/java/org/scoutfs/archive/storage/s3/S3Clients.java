@@ -105,6 +105,7 @@ final class S3Clients {
                 .endpointOverride(override(endpoint, region))
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
+                .putAuthScheme(new UnsignedBodies())
                 // All servers check Content-MD5, and some no other checksum.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

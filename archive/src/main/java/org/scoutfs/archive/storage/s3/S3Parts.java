@@ -1,7 +1,6 @@
 package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,15 +10,13 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.Part;
 
-/** One upload in parts, new or taken up where another process has left it. One thread. */
+/** One upload in parts, new or taken up where another process has left it. All threads may send. */
 final class S3Parts {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
     private final Map<Integer, Part> there;
     private final Runnable atEnd;
-    private final List<CompletedPart> sent = new ArrayList<>();
-    private long bytes;
 
     /**
      * @param there parts that the server has already, by number
@@ -33,9 +30,8 @@ final class S3Parts {
         this.atEnd = atEnd;
     }
 
-    /** Sends the next part, unless the server has the same. */
-    void send(byte[] part, int length) throws IOException {
-        int number = sent.size() + 1;
+    /** Sends a part, unless the server has the same. Numbers begin with 1. */
+    CompletedPart send(int number, byte[] part, int length) throws IOException {
         if (number > PartSizes.MAX_PARTS) {
             throw new RejectedObjectException("object " + name + " is longer than was said when it was begun");
         }
@@ -44,8 +40,7 @@ final class S3Parts {
         String etag = same != null && same.size() == length && digest.isOf(same.eTag())
                 ? same.eTag()
                 : upload(number, part, length, digest);
-        sent.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
-        bytes += length;
+        return CompletedPart.builder().partNumber(number).eTag(etag).build();
     }
 
     private String upload(int number, byte[] part, int length, Md5 digest) throws IOException {
@@ -63,8 +58,11 @@ final class S3Parts {
                                 .eTag());
     }
 
-    /** @return the normal ETag of the object */
-    String finish() throws IOException {
+    /**
+     * @param sent all parts in their order, with so many bytes
+     * @return the normal ETag of the object
+     */
+    String finish(List<CompletedPart> sent, long bytes) throws IOException {
         CompletedMultipartUpload all =
                 CompletedMultipartUpload.builder().parts(sent).build();
         AtomicInteger tries = new AtomicInteger();
@@ -79,7 +77,7 @@ final class S3Parts {
             });
         } catch (RefusedException e) {
             // An answer may have been lost, and the request was sent again. If not, what is there is an older object.
-            if (e.status() != 404 || tries.get() == 1 || !isThere()) {
+            if (e.status() != 404 || tries.get() == 1 || !isThere(bytes)) {
                 throw e;
             }
         }
@@ -93,7 +91,7 @@ final class S3Parts {
         return ETags.normal(object.eTag());
     }
 
-    private boolean isThere() throws IOException {
+    private boolean isThere(long bytes) throws IOException {
         try {
             return bucket.head(name).contentLength() == bytes;
         } catch (RefusedException e) {

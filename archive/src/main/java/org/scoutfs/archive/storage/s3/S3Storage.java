@@ -14,6 +14,7 @@ import org.scoutfs.archive.storage.Leases;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -75,11 +76,16 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public Upload create(String name, long expectedBytes) throws IOException {
-        return new S3Upload(bucket, name, expectedBytes, storageClass(name), unfinished);
+        return create(name, expectedBytes, StoreLink.serial());
+    }
+
+    @Override
+    public Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
+        return new S3Upload(bucket, name, expectedBytes, storageClass(name), unfinished, link);
     }
 
     private @Nullable String storageClass(String name) {
-        return CONTENTS.stream().anyMatch(name::startsWith) ? bucket.settings().storageClass() : null;
+        return ObjectStorage.isContents(name) ? bucket.settings().storageClass() : null;
     }
 
     @Override

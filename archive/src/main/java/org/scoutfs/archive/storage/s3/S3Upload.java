@@ -2,15 +2,23 @@ package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.transfer.Transfer;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Collects bytes until a part is full, and sends it when more come. What fits into one part goes with one request at
- * the end.
+ * Collects bytes until a part is full, and sends it when more come, beside as many others as the link takes. What fits
+ * into one part goes with one request at the end.
  */
 final class S3Upload implements ObjectStorage.Upload {
     private static final int MIN_BUFFER = 64 << 10;
@@ -19,7 +27,12 @@ final class S3Upload implements ObjectStorage.Upload {
     private final String name;
     private final @Nullable String storageClass;
     private final UnfinishedUploads unfinished;
+    private final StoreLink link;
     private final int partBytes;
+    private final Deque<Transfer<CompletedPart>> inFlight = new ArrayDeque<>();
+    private final List<CompletedPart> sent = new ArrayList<>();
+    private int startedParts;
+    private long startedBytes;
     private byte[] part;
     private int filled;
     private @Nullable S3Parts parts;
@@ -32,12 +45,14 @@ final class S3Upload implements ObjectStorage.Upload {
             String name,
             long expectedBytes,
             @Nullable String storageClass,
-            UnfinishedUploads unfinished)
+            UnfinishedUploads unfinished,
+            StoreLink link)
             throws IOException {
         this.bucket = bucket;
         this.name = name;
         this.storageClass = storageClass;
         this.unfinished = unfinished;
+        this.link = link;
         this.partBytes = PartSizes.of(name, expectedBytes);
         this.part = new byte[Math.clamp(expectedBytes, MIN_BUFFER, partBytes)];
     }
@@ -46,7 +61,7 @@ final class S3Upload implements ObjectStorage.Upload {
     public void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             if (filled == partBytes) {
-                sendPart();
+                guarded(this::sendPart);
             }
             if (filled == part.length) {
                 part = Arrays.copyOf(part, Math.clamp(2L * part.length, 0, partBytes));
@@ -57,19 +72,61 @@ final class S3Upload implements ObjectStorage.Upload {
         }
     }
 
-    private void sendPart() throws IOException {
+    @FunctionalInterface
+    private interface Step {
+        void run(S3Parts upload) throws IOException;
+    }
+
+    /** Notes whether a failure is the server's, so that the upload is worth keeping. */
+    private void guarded(Step step) throws IOException {
         failed = true;
         if (parts == null) {
             parts = unfinished.take(name, storageClass);
         }
         try {
-            parts.send(part, filled);
+            step.run(parts);
         } catch (RejectedObjectException e) {
             failed = false;
             throw e;
         }
-        filled = 0;
         failed = false;
+    }
+
+    /** Without a slot it waits for its own parts, and then sends this one itself. */
+    private void sendPart(S3Parts upload) throws IOException {
+        while (!inFlight.isEmpty() && inFlight.element().isDone()) {
+            awaitOldest();
+        }
+        StoreLink.Slot slot = link.tryTake(partBytes);
+        while (slot == null && !inFlight.isEmpty()) {
+            awaitOldest();
+            slot = link.tryTake(partBytes);
+        }
+        if (slot == null) {
+            sendHere(upload);
+            return;
+        }
+        int number = ++startedParts;
+        part = slot.exchange(part);
+        inFlight.add(link.start(slot, own -> {
+            CompletedPart done = upload.send(number, own.buffer(), partBytes);
+            own.moved(partBytes);
+            return done;
+        }));
+        startedBytes += filled;
+        filled = 0;
+    }
+
+    private void sendHere(S3Parts upload) throws IOException {
+        sent.add(upload.send(++startedParts, part, filled));
+        startedBytes += filled;
+        filled = 0;
+    }
+
+    private void awaitOldest() throws IOException {
+        try (Transfer<CompletedPart> oldest = inFlight.remove()) {
+            sent.add(oldest.await());
+        }
     }
 
     @Override
@@ -77,14 +134,14 @@ final class S3Upload implements ObjectStorage.Upload {
         if (parts == null) {
             checksum = ETags.normal(bucket.put(name, part, filled, this::setClass));
         } else {
-            sendPart();
-            failed = true;
-            try {
-                checksum = parts.finish();
-            } catch (RejectedObjectException e) {
-                failed = false;
-                throw e;
-            }
+            guarded(upload -> {
+                sendHere(upload);
+                while (!inFlight.isEmpty()) {
+                    awaitOldest();
+                }
+                sent.sort(Comparator.comparing(CompletedPart::partNumber));
+                checksum = upload.finish(sent, startedBytes);
+            });
         }
         finished = true;
     }
@@ -101,6 +158,14 @@ final class S3Upload implements ObjectStorage.Upload {
     /** If the server did not work, what it has got stays for the next try. Parts of a rejected object go. */
     @Override
     public void close() throws IOException {
+        // A part that arrives later would outlive the removal, or replace that of the next try.
+        while (!inFlight.isEmpty()) {
+            try {
+                awaitOldest();
+            } catch (IOException e) {
+                // The object is given up anyway.
+            }
+        }
         if (parts != null && !finished) {
             if (failed) {
                 parts.leave();

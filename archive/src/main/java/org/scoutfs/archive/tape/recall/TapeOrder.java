@@ -182,9 +182,9 @@ public final class TapeOrder implements RecallLane {
      *
      * @param reach of all {@link #tapes}; those that it lacks have come since
      * @param drives whether its library has a drive for one more visit
-     * @param room bytes that can be staged
+     * @param room for staging
      */
-    synchronized Choice begin(Map<Tape, Reach> reach, Predicate<Tape> drives, long room) {
+    synchronized Choice begin(Map<Tape, Reach> reach, Predicate<Tape> drives, Room room) {
         long now = clock.nanoTime();
         List<Stop> absent = new ArrayList<>();
         Map<Tape, List<Stop>> waiting = waiting(reach, room, absent);
@@ -226,7 +226,7 @@ public final class TapeOrder implements RecallLane {
 
     /** By the best cartridge of each file, the oldest first. */
     @GuardedBy("this")
-    private Map<Tape, List<Stop>> waiting(Map<Tape, Reach> reach, long room, List<Stop> absent) {
+    private Map<Tape, List<Stop>> waiting(Map<Tape, Reach> reach, Room room, List<Stop> absent) {
         long now = clock.nanoTime();
         Map<Tape, List<Stop>> waiting = new LinkedHashMap<>();
         for (Entry entry : entries.values()) {
@@ -236,7 +236,7 @@ public final class TapeOrder implements RecallLane {
             Spot best = Collections.min(entry.spots, Comparator.comparing(spot -> reach.get(spot.tape())));
             if (reach.get(best.tape()) == Reach.ABSENT) {
                 absent.add(new Stop(entry, best));
-            } else if (now - entry.notBeforeNanos >= 0 && entry.file.bytes() <= room) {
+            } else if (now - entry.notBeforeNanos >= 0 && room.fits(entry.file.bytes(), entry.program)) {
                 waiting.computeIfAbsent(best.tape(), _ -> new ArrayList<>()).add(new Stop(entry, best));
             }
         }
@@ -251,12 +251,12 @@ public final class TapeOrder implements RecallLane {
     }
 
     /** What has come for a cartridge since its visit began. */
-    synchronized List<Stop> more(Tape tape, Map<Tape, Reach> reach, long room) {
+    synchronized List<Stop> more(Tape tape, Map<Tape, Reach> reach, Room room) {
         return take(waiting(reach, room, new ArrayList<>()).getOrDefault(tape, List.of()));
     }
 
     /** How long a program has waited for another cartridge that could be loaded; 0 if none does. */
-    synchronized long programWaitNanos(Map<Tape, Reach> reach, long room) {
+    synchronized long programWaitNanos(Map<Tape, Reach> reach, Room room) {
         long now = clock.nanoTime();
         Map<Tape, List<Stop>> waiting = waiting(reach, room, new ArrayList<>());
         waiting.keySet().removeAll(visited);
@@ -294,10 +294,10 @@ public final class TapeOrder implements RecallLane {
     }
 
     /** The files that wait for a cartridge, or for room. */
-    synchronized List<Entry> stuck(Map<Tape, Reach> reach, long room) {
+    synchronized List<Entry> stuck(Map<Tape, Reach> reach, Room room) {
         return entries.values().stream()
                 .filter(entry -> !entry.taken)
-                .filter(entry -> entry.file.bytes() > room
+                .filter(entry -> !room.fits(entry.file.bytes(), entry.program)
                         || entry.spots.stream().allMatch(spot -> reach.get(spot.tape()) == Reach.ABSENT))
                 .toList();
     }

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.stage.Backoff;
+import org.scoutfs.archive.stage.RecallLane;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Place;
@@ -104,7 +105,7 @@ public final class TapeRecalls {
             return !isIdle();
         }
         Map<Tape, Reach> reach = reach();
-        long room = staging.roomBytes();
+        RecallLane.Room room = staging.room();
         while (true) {
             Set<ArchiveStore> free = withFreeDrives();
             TapeOrder.Choice next = order.begin(reach, tape -> free.contains(tape.store()), room);
@@ -227,7 +228,7 @@ public final class TapeRecalls {
         if (indexes == null || order.size() == 0) {
             return;
         }
-        List<Entry> stuck = order.stuck(reach(), staging.roomBytes());
+        List<Entry> stuck = order.stuck(reach(), staging.room());
         // While this agent lacks the lock of a store, another process may give a cartridge up.
         stuck.stream()
                 .flatMap(entry -> order.spots(entry).stream())

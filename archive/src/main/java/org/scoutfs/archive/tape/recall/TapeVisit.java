@@ -54,6 +54,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     private static final long RUN_BYTES = 16 << 20;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TapeRecalls recalls;
@@ -139,7 +140,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     private void addNewcomers() throws IOException, FsException {
         List<Stop> all = new ArrayList<>(stops);
-        all.addAll(order.more(tape, recalls.reach(), staging.roomBytes()));
+        all.addAll(order.more(tape, recalls.reach(), staging.room()));
         all.sort(Comparator.comparing(stop -> stop.spot().address()));
         stops.clear();
         stops.addAll(all);
@@ -212,6 +213,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
             }
             case RecallResult.Unloaded(UnloadedException next) -> goOn(stop, (OnTapeException) next);
             case RecallResult.Cold _, RecallResult.InLane _ -> order.putBack(entry, RETRY_NANOS);
+            case RecallResult.Later later
+            when later.lacksRoom() && staging.context().pressure().expectsRoom() -> order.putBack(entry, ROOM_NANOS);
             case RecallResult.Later later -> {
                 order.putBack(entry, RETRY_NANOS);
                 if (later.problem() != null) {
@@ -246,7 +249,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         if (now - checkedNanos >= CHECK_NANOS && now - beganNanos >= TapeOrder.TURN_NANOS) {
             checkedNanos = now;
             givesWay |= mount.othersWaitNanos() >= TapeOrder.TURN_NANOS
-                    || order.programWaitNanos(recalls.reach(), staging.roomBytes()) >= TapeOrder.TURN_NANOS;
+                    || order.programWaitNanos(recalls.reach(), staging.room()) >= TapeOrder.TURN_NANOS;
         }
         return givesWay || staging.context().isStopped();
     }

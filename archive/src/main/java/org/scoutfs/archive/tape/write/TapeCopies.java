@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.FileResults;
 import org.scoutfs.archive.copy.Result;
 import org.scoutfs.archive.copy.StoreWriter;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -25,7 +26,6 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
-import org.scoutfs.item.Item;
 
 /**
  * The writer of a tape store. The archiver queues files and collects the results; one other thread calls {@link #turn},
@@ -80,7 +80,8 @@ public final class TapeCopies implements StoreWriter {
         this.libraries = libraries;
         this.host = host;
         this.log = staging.log();
-        this.queue = new TapeQueue(host.clock(), libraries.settings(store));
+        this.queue = new TapeQueue(
+                host.clock(), libraries.settings(store), staging.context().pressure());
         this.catalog = new TapeCatalog(store, libraries.settings(store), once, host, log);
         this.notBeforeNanos = host.clock().nanoTime();
     }
@@ -97,6 +98,15 @@ public final class TapeCopies implements StoreWriter {
             } else {
                 queue.done(new Done(item.ino(), result));
             }
+        }
+    }
+
+    /** A file that was added while it was being written may fill a batch now. */
+    @Override
+    public void changed(List<Long> inos) throws FsException {
+        for (FileStatus file :
+                inos.isEmpty() ? List.<FileStatus>of() : staging.files().read(inos)) {
+            queue.resize(file.ino(), Item.bytes(file.state()));
         }
     }
 

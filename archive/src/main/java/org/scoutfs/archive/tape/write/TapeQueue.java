@@ -5,11 +5,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.copy.StoreWriter.Done;
 import org.scoutfs.archive.copy.StoreWriter.Item;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.host.HostClock;
@@ -27,6 +30,7 @@ final class TapeQueue {
     private static final int MORE_FILES = 5000;
 
     private final HostClock clock;
+    private final Pressure pressure;
     private final long batchBytes;
     private final long waitNanos;
 
@@ -35,7 +39,7 @@ final class TapeQueue {
     private final Map<Long, Long> all = new HashMap<>();
 
     @GuardedBy("this")
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final SequencedMap<Long, Waiting> waiting = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Deque<Done> done = new ArrayDeque<>();
@@ -48,7 +52,8 @@ final class TapeQueue {
 
     private record Waiting(Item item, long sinceNanos) {}
 
-    TapeQueue(HostClock clock, TapeSettings settings) {
+    TapeQueue(HostClock clock, TapeSettings settings, Pressure pressure) {
+        this.pressure = pressure;
         this.clock = clock;
         this.batchBytes = settings.limits().batchBytes();
         this.waitNanos = TimeUnit.SECONDS.toNanos(settings.waitSeconds());
@@ -57,9 +62,24 @@ final class TapeQueue {
     synchronized void add(Item item) {
         if (all.putIfAbsent(item.ino(), item.bytes()) == null) {
             allBytes += item.bytes();
-            waiting.add(new Waiting(item, clock.nanoTime()));
+            waiting.put(item.ino(), new Waiting(item, clock.nanoTime()));
             waitingBytes += item.bytes();
         }
+    }
+
+    /** Notes the present size of a file, if it still waits. */
+    synchronized void resize(long ino, long bytes) {
+        if (waiting.containsKey(ino)) {
+            long more = bytes - bytesOf(ino);
+            all.put(ino, bytes);
+            allBytes += more;
+            waitingBytes += more;
+        }
+    }
+
+    @GuardedBy("this")
+    private long bytesOf(long ino) {
+        return all.getOrDefault(ino, 0L);
     }
 
     synchronized boolean contains(long ino) {
@@ -74,7 +94,7 @@ final class TapeQueue {
         long dueSeconds = 0;
         if (!waiting.isEmpty() && !isDue(false)) {
             WallTime now = clock.wallTime();
-            long nanos = now.nanos() + waiting.getFirst().sinceNanos + waitNanos - clock.nanoTime();
+            long nanos = now.nanos() + waiting.firstEntry().getValue().sinceNanos + waitNanos - clock.nanoTime();
             // whole minutes: a status that changes is written
             dueSeconds = Math.ceilDiv(now.seconds() + TimeUnit.NANOSECONDS.toSeconds(nanos), 60) * 60;
         }
@@ -85,9 +105,9 @@ final class TapeQueue {
     synchronized boolean isDue(boolean now) {
         return !waiting.isEmpty()
                 && (now
-                        || waitingBytes >= batchBytes
+                        || waitingBytes >= Math.min(batchBytes, pressure.batchBytes())
                         || waiting.size() >= BATCH_FILES
-                        || clock.nanoTime() - waiting.getFirst().sinceNanos >= waitNanos);
+                        || clock.nanoTime() - waiting.firstEntry().getValue().sinceNanos >= waitNanos);
     }
 
     /** Whether a writer that has begun is to go on. */
@@ -99,9 +119,9 @@ final class TapeQueue {
     synchronized List<Item> take(int maxFiles) {
         List<Item> items = new ArrayList<>();
         for (long bytes = 0; !waiting.isEmpty() && items.size() < maxFiles && bytes / 8 < batchBytes; ) {
-            items.add(waiting.remove().item);
-            bytes += items.getLast().bytes();
-            waitingBytes -= items.getLast().bytes();
+            items.add(waiting.pollFirstEntry().getValue().item);
+            bytes += bytesOf(items.getLast().ino());
+            waitingBytes -= bytesOf(items.getLast().ino());
         }
         return items;
     }
@@ -109,8 +129,8 @@ final class TapeQueue {
     /** Files that were taken and not written are next, and due. */
     synchronized void putBack(List<Item> items) {
         for (Item item : items.reversed()) {
-            waiting.addFirst(new Waiting(item, clock.nanoTime() - waitNanos));
-            waitingBytes += item.bytes();
+            waiting.putFirst(item.ino(), new Waiting(item, clock.nanoTime() - waitNanos));
+            waitingBytes += bytesOf(item.ino());
         }
     }
 

@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.transfer.MemoryBudget;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.host.Host;
 
 /** Which requests uploads cost, and what becomes of unfinished ones. */
 @Tag("slow")
@@ -46,6 +52,59 @@ class S3UploadsTest extends S3Fixture {
             assertThat(next.info("objects/a").checksum()).isNotEmpty().isEqualTo(checksum);
             assertThat(read(next, "objects/a", CONTENTS.length)).isEqualTo(CONTENTS);
         }
+    }
+
+    private static void writeInFlight(ObjectStorage storage, Host host) throws IOException {
+        StoreLink link = new StoreLink(host, new MemoryBudget(256 * MIB));
+        try (ObjectStorage.Upload upload = storage.create("objects/a", CONTENTS.length, link)) {
+            upload.write(ByteBuffer.wrap(CONTENTS));
+            upload.finish();
+        }
+    }
+
+    @Test
+    void partsAreInFlightTogetherAndOneThatFailsIsTheOnlyOneToBeSentAgain() throws IOException {
+        CompletableFuture<Boolean> lastArrived = new CompletableFuture<>();
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        faulty.filter("PUT", "partNumber=4", _ -> {
+            lastArrived.complete(true);
+            return null;
+        });
+        faulty.answer(
+                100,
+                "PUT",
+                "partNumber=2",
+                request -> lastArrived.join() && refuses.get() ? null : faulty.forward(request));
+        try (Host host = Host.system();
+                ObjectStorage storage = client.open(store)) {
+            assertThatThrownBy(() -> writeInFlight(storage, host)).hasMessageContaining("cannot write part 2");
+            assertThat(storage.info("objects/a")).isNull();
+            refuses.set(false);
+            faulty.heard();
+
+            writeInFlight(storage, host);
+
+            assertThat(partsSent()).isOne();
+            assertThat(read(storage, "objects/a", CONTENTS.length)).isEqualTo(CONTENTS);
+        }
+    }
+
+    @Test
+    void theSignatureOfAnUploadCoversItsChecksumInThePlaceOfItsBody() throws IOException {
+        List<String> signed = new CopyOnWriteArrayList<>();
+        faulty.filter("PUT", "", request -> {
+            signed.add(request.header("x-amz-content-sha256") + " " + request.header("Authorization"));
+            return null;
+        });
+        try (ObjectStorage storage = client.open(store)) {
+            write(storage, "objects/a", text("contents"));
+        }
+
+        assertThat(signed)
+                .singleElement()
+                .asString()
+                .startsWith("UNSIGNED-PAYLOAD")
+                .contains("content-md5;");
     }
 
     @Test

@@ -1,0 +1,49 @@
+package org.scoutfs.app;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps the heap of a command that runs for long near what it needs. The serial collector of Java 25 collects its old
+ * generation only when that cannot grow any more, which is at a quarter of the machine's memory. A limit on the heap
+ * would do too, but the upload of a huge file needs gibibytes for a while.
+ */
+final class HeapWatch {
+    private static final long POLL_MS = 200;
+
+    /** The young generation has up to 128 MiB of this. */
+    private static final long GARBAGE_BYTES = 160L << 20;
+
+    private final LongSupplier usedBytes;
+    private final Runnable collect;
+    private long liveBytes;
+
+    HeapWatch(LongSupplier usedBytes, Runnable collect) {
+        this.usedBytes = usedBytes;
+        this.collect = collect;
+    }
+
+    /** Watches until the process ends. */
+    static void start() {
+        Runtime runtime = Runtime.getRuntime();
+        HeapWatch watch = new HeapWatch(() -> runtime.totalMemory() - runtime.freeMemory(), System::gc);
+        Thread.ofPlatform().name("heap-watch").daemon().start(watch::loop);
+    }
+
+    private void loop() {
+        try {
+            while (true) {
+                Thread.sleep(POLL_MS);
+                poll();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void poll() {
+        if (usedBytes.getAsLong() > liveBytes + Math.max(GARBAGE_BYTES, liveBytes / 2)) {
+            collect.run();
+            liveBytes = usedBytes.getAsLong();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.Traffic;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.cli.output.ListingCommand;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs archive store set}. */
+@Command(
+        name = "set",
+        description = {
+            "Show or change the limits on the traffic with a store.",
+            "A limit holds for each agent and each command by itself. Running agents follow a change within seconds."
+                    + " Programs that wait for their files go first."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  scoutfs archive store set -p /mnt/volume far --upload-limit 50M --download-limit 200M",
+            "  scoutfs archive store set -p /mnt/volume far --upload-limit 0",
+            "  scoutfs archive store set -p /mnt/volume far --release-check checksum"
+        })
+final class StoreSetCommand extends ListingCommand {
+    private static final String READ = "read";
+    private static final String CHECKSUM = "checksum";
+
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Parameters(paramLabel = "STORE", description = "Its name or its place.")
+    private String name = "";
+
+    @Option(
+            names = "--upload-limit",
+            paramLabel = "BYTES",
+            converter = ByteSizes.SizeConverter.class,
+            description = "Send at most so many bytes of contents in a second: 1M or more, or 0 for no limit.")
+    private @Nullable Long up;
+
+    @Option(
+            names = "--download-limit",
+            paramLabel = "BYTES",
+            converter = ByteSizes.SizeConverter.class,
+            description = "Fetch at most so many bytes of contents in a second: 1M or more, or 0 for no limit.")
+    private @Nullable Long down;
+
+    @Option(
+            names = "--release-check",
+            paramLabel = "HOW",
+            description = "How a copy in a bucket is checked before its file is released. 'read' downloads it, and is"
+                    + " the default. 'checksum' accepts the server's word that it is unchanged.")
+    private @Nullable String check;
+
+    @Override
+    protected void list(Output out) throws FsException, IOException {
+        requireLimit("--upload-limit", up);
+        requireLimit("--download-limit", down);
+        if (check != null && !check.equalsIgnoreCase(READ) && !check.equalsIgnoreCase(CHECKSUM)) {
+            throw mistake("--release-check is 'read' or 'checksum', not '" + ShownText.of(check) + "'");
+        }
+        try (Host host = Host.system();
+                VolumeStores stores = new VolumeStores(
+                        mount.get(), host, ArchiveTarget.log(commandLine().getCommandSpec()))) {
+            KnownStore known = stores.find(name);
+            Traffic traffic = known.traffic();
+            if (up != null || down != null || check != null) {
+                traffic = stores.change(present -> change(present, known.id())).traffic(known.id());
+            }
+            String how = traffic.acceptsChecksum() ? CHECKSUM : READ;
+            String text = "upload-limit:   %s\ndownload-limit: %s\nrelease-check:  %s\n"
+                    .formatted(shown(traffic.upBytesPerSecond()), shown(traffic.downBytesPerSecond()), how);
+            out.row(NamedValues.shownAs(text)
+                    .unsigned("upload_limit", traffic.upBytesPerSecond())
+                    .unsigned("download_limit", traffic.downBytesPerSecond())
+                    .text("release_check", how));
+        }
+    }
+
+    private void requireLimit(String option, @Nullable Long limit) {
+        if (limit != null && limit != 0 && limit < Traffic.MIN_BYTES_PER_SECOND) {
+            throw mistake(option + " is in bytes per second, and must be 1M or more, or 0 for no limit");
+        }
+    }
+
+    private ArchiveSettings change(ArchiveSettings present, long id) {
+        KnownStore store = Objects.requireNonNull(present.store(id));
+        Traffic before = store.traffic();
+        return present.with(store.withTraffic(new Traffic(
+                Objects.requireNonNullElse(up, before.upBytesPerSecond()),
+                Objects.requireNonNullElse(down, before.downBytesPerSecond()),
+                check == null ? before.acceptsChecksum() : check.equalsIgnoreCase(CHECKSUM))));
+    }
+
+    private static String shown(long limit) {
+        return limit == 0 ? "none" : ByteSizes.humanSpaced(limit) + "/s";
+    }
+}

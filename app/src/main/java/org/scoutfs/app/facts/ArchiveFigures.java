@@ -1,0 +1,167 @@
+package org.scoutfs.app.facts;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.review.ContentSums;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
+import org.scoutfs.archive.status.Rates;
+import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.format.SpaceOffer;
+
+/**
+ * Where the contents of one volume are, and how they move. The status, its page, top and the metrics all show this.
+ *
+ * @param stores those of the volume
+ */
+public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
+    /** Returns those of each volume that has one of these stores, and has answered. */
+    public static List<ArchiveFigures> of(List<StoreFacts> stores) {
+        Map<Long, ArchiveFigures> volumes = new TreeMap<>();
+        for (StoreFacts store : stores) {
+            DiskState disk = store.disk();
+            if (disk != null) {
+                volumes.computeIfAbsent(disk.fsid(), _ -> new ArchiveFigures(disk, new ArrayList<>()))
+                        .stores
+                        .add(store);
+            }
+        }
+        return List.copyOf(volumes.values());
+    }
+
+    public String fsid() {
+        return HexFormat.of().toHexDigits(disk.fsid());
+    }
+
+    /** A store that is only lent to the volume has the reports of other agents. */
+    private Stream<ArchiveProgress> progress() {
+        return stores.stream()
+                .map(StoreFacts::progress)
+                .filter(progress -> progress != null && progress.fsid() == disk.fsid());
+    }
+
+    private Stream<ArchiveBacklog> backlogs() {
+        return stores.stream()
+                .map(StoreFacts::backlog)
+                .filter(backlog -> backlog != null && backlog.onlineBytes() != ArchiveBacklog.NOT_WANTED);
+    }
+
+    /** Returns the backlog of the store that lacks the least; null if none is known. */
+    private @Nullable ArchiveBacklog leastBacklog() {
+        return backlogs()
+                .min(Comparator.comparing(ArchiveBacklog::more).thenComparingLong(ArchiveBacklog::onlineBytes))
+                .orElse(null);
+    }
+
+    /** Returns the bytes on the data device that no store has; null if that is not known. */
+    public @Nullable Long diskOnlyBytes() {
+        ArchiveBacklog least = leastBacklog();
+        ContentSums sums = disk.sums();
+        return least == null
+                ? null
+                : Math.min(disk.usedBytes(), least.onlineBytes() + (sums == null ? 0 : sums.excludedBytes()));
+    }
+
+    /** Returns the bytes on the data device that a store has, too; null if that is not known. */
+    public @Nullable Long archivedBytes() {
+        Long diskOnly = diskOnlyBytes();
+        return diskOnly == null ? null : disk.usedBytes() - diskOnly;
+    }
+
+    /** Returns null until they are counted. */
+    public @Nullable Long offlineBytes() {
+        ContentSums sums = disk.sums();
+        return sums == null ? null : sums.offlineBytes();
+    }
+
+    /** Returns the highest rates of all stores: each gets the same files, and the same reports of staging. */
+    public Rates rates() {
+        return progress()
+                .map(ArchiveProgress::rates)
+                .reduce(
+                        Rates.NONE,
+                        (a, b) ->
+                                new Rates(Math.max(a.archiving(), b.archiving()), Math.max(a.staging(), b.staging())));
+    }
+
+    /** Returns how long the slowest store needs for its backlog at its present rate; null if that is not known. */
+    public @Nullable Long backlogSeconds() {
+        long longest = 0;
+        for (StoreFacts store : stores) {
+            ArchiveBacklog backlog = store.backlog();
+            ArchiveProgress progress = store.progress();
+            long rate = progress == null ? 0 : progress.rates().archiving();
+            if (backlog == null || (backlog.bytes() == 0 ? backlog.more() : rate == 0)) {
+                return null;
+            }
+            longest = Math.max(longest, Math.ceilDiv(backlog.bytes(), Math.max(1, rate)));
+        }
+        return longest;
+    }
+
+    /** Whether an agent runs that makes room on demand, and has met no obstacle. */
+    public boolean makesRoom() {
+        SpaceOffer offer = disk.offer();
+        return offer != null
+                && offer.obstacle().isEmpty()
+                && progress().anyMatch(store -> store.agent() == ArchiveProgress.Agent.RUNNING);
+    }
+
+    /** Returns why no room can be made for the programs that need it; else nothing. It may name a user's file. */
+    public String obstacle() {
+        SpaceOffer offer = disk.offer();
+        return offer == null || disk.waiting().isEmpty() ? "" : offer.obstacle();
+    }
+
+    /** Says where the contents are. */
+    public String contentsText() {
+        Long diskOnly = diskOnlyBytes();
+        ArchiveBacklog least = leastBacklog();
+        Long offline = offlineBytes();
+        String onDisk = diskOnly == null || least == null
+                ? Amounts.bytes(disk.usedBytes()) + " on disk"
+                : least.atLeast() + Amounts.bytes(diskOnly) + " on disk only, " + (least.more() ? "at most " : "")
+                        + Amounts.bytes(disk.usedBytes() - diskOnly) + " archived";
+        return onDisk
+                + (offline == null ? "; what is offline is not counted" : ", " + Amounts.bytes(offline) + " offline");
+    }
+
+    /** Says how fast they move, and when the backlog is done. */
+    public String flowText() {
+        Rates rates = rates();
+        Long seconds = backlogSeconds();
+        String flow = "archiving " + Amounts.bytes(rates.archiving()) + "/s, staging " + Amounts.bytes(rates.staging())
+                + "/s";
+        return seconds == null || seconds == 0
+                ? flow
+                : flow + "; the backlog takes " + (backlogs().anyMatch(ArchiveBacklog::more) ? "at least " : "about ")
+                        + Amounts.longDuration(seconds);
+    }
+
+    /** Returns the figures that are known, by the names that programs get. */
+    public Map<String, Long> numbers() {
+        Map<String, Long> numbers = new LinkedHashMap<>();
+        putKnown(numbers, "disk_only_bytes", diskOnlyBytes());
+        putKnown(numbers, "archived_bytes", archivedBytes());
+        putKnown(numbers, "offline_bytes", offlineBytes());
+        numbers.put("archiving_bytes_per_second", rates().archiving());
+        numbers.put("staging_bytes_per_second", rates().staging());
+        putKnown(numbers, "backlog_seconds", backlogSeconds());
+        numbers.put("mounts_waiting_for_space", (long) disk.waiting().size());
+        return numbers;
+    }
+
+    private static void putKnown(Map<String, Long> numbers, String name, @Nullable Long value) {
+        if (value != null) {
+            numbers.put(name, value);
+        }
+    }
+}

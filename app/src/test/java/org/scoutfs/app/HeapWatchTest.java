@@ -1,0 +1,30 @@
+package org.scoutfs.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HeapWatchTest {
+    private static final long MIB = 1 << 20;
+
+    @ParameterizedTest
+    @CsvSource({"100, 276, 60", "4000, 6016, 6"})
+    void garbageIsBoundedAndALargeHeapIsCollectedSeldom(long liveMib, long maxMib, int maxCollections) {
+        AtomicLong usedMib = new AtomicLong(liveMib);
+        AtomicInteger collections = new AtomicInteger();
+        HeapWatch watch = new HeapWatch(() -> usedMib.get() * MIB, () -> {
+            usedMib.set(liveMib);
+            collections.incrementAndGet();
+        });
+
+        for (int poll = 0; poll < 600; poll++) {
+            assertThat(usedMib.addAndGet(16)).isLessThanOrEqualTo(maxMib + 16);
+            watch.poll();
+        }
+
+        assertThat(collections).hasValueBetween(1, maxCollections);
+    }
+}

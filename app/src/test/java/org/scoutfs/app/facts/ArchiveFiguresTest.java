@@ -1,0 +1,60 @@
+package org.scoutfs.app.facts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.review.ContentSums;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
+import org.scoutfs.archive.status.Rates;
+
+class ArchiveFiguresTest {
+    private static final long MIB = 1 << 20;
+    private static final DiskState DISK =
+            new DiskState(1, 100 * MIB, new ContentSums(500 * MIB, 5 * MIB), null, new TreeSet<>());
+
+    private static StoreFacts store(long bytes, long onlineBytes, boolean more, long rate) {
+        ArchiveProgress progress = new ArchiveProgress(
+                1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, new Rates(rate, 3 * MIB));
+        return new StoreFacts("store", progress, new ArchiveBacklog(1, 9, bytes, onlineBytes, 1, more), false, DISK);
+    }
+
+    private static ArchiveFigures of(StoreFacts... stores) {
+        return ArchiveFigures.of(List.of(stores)).getFirst();
+    }
+
+    @Test
+    void whatOneStoreHasIsArchivedAndTheSlowestStoreDecidesTheTime() {
+        StoreFacts retiring = store(0, ArchiveBacklog.NOT_WANTED, false, 0);
+        StoreFacts added = store(600 * MIB, 95 * MIB, false, MIB);
+        ArchiveFigures figures = of(retiring, added, store(20 * MIB, 20 * MIB, false, 10 * MIB));
+
+        assertThat(figures.contentsText()).isEqualTo("25 MiB on disk only, 75 MiB archived, 500 MiB offline");
+        assertThat(figures.flowText())
+                .isEqualTo("archiving 10 MiB/s, staging 3.0 MiB/s; the backlog takes about 10 minutes");
+        assertThat(figures.numbers()).containsEntry("archived_bytes", 75 * MIB).containsEntry("backlog_seconds", 600L);
+    }
+
+    @Test
+    void aBacklogThatWasNotCountedToItsEndGivesLimits() {
+        ArchiveFigures figures = of(store(20 * MIB, 20 * MIB, true, MIB));
+
+        assertThat(figures.contentsText()).startsWith("at least 25 MiB on disk only, at most 75 MiB archived");
+        assertThat(figures.flowText()).endsWith("takes at least 20 seconds");
+    }
+
+    @Test
+    void whatIsNotKnownIsNotShownAsZero() {
+        DiskState uncounted = new DiskState(1, 100 * MIB, null, null, new TreeSet<>());
+        ArchiveFigures figures = of(new StoreFacts("store", null, null, false, uncounted));
+
+        assertThat(figures.contentsText()).isEqualTo("100 MiB on disk; what is offline is not counted");
+        assertThat(figures.numbers())
+                .doesNotContainKeys("disk_only_bytes", "archived_bytes", "offline_bytes", "backlog_seconds");
+        assertThat(of(store(MIB, MIB, false, 0)).backlogSeconds()).isNull();
+    }
+}

@@ -1,0 +1,92 @@
+package org.scoutfs.archive.agent;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.scoutfs.archive.movers.Batch;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.Mover;
+import org.scoutfs.archive.release.BatchReleases;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.verify.BatchReads;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.cli.system.HostName;
+import org.scoutfs.error.FsException;
+
+/**
+ * A session's work for other hosts: {@code archive-move} finds their batches, and each has an {@code archive-batch}.
+ */
+final class MoverWork implements Mover.Jobs {
+    private final Staging staging;
+    private final StoreSet stores;
+    private final List<StoreTasks> tasks;
+    private final RecallWork recalls;
+    private final SessionThreads threads;
+    private final Mover mover;
+
+    MoverWork(
+            Staging staging,
+            VolumeIndexes indexes,
+            List<StoreTasks> tasks,
+            RecallWork recalls,
+            SessionThreads threads) {
+        this.staging = staging;
+        this.stores = staging.stores();
+        this.tasks = tasks;
+        this.recalls = recalls;
+        this.threads = threads;
+        this.mover = new Mover(staging.context(), indexes, staging.volume().ident() + " on " + HostName.now(), this);
+    }
+
+    void start() {
+        threads.loop("archive-move", "cannot take batches from other hosts", mover::turn, mover::isDue);
+    }
+
+    /** Is called when the session has ended. The volume may not answer, so this has a thread of its own. */
+    void leave() {
+        threads.start("archive-leave", () -> {
+            try {
+                mover.leave();
+            } catch (FsException e) {
+                // The others remove an agent that does not reply.
+            }
+        });
+    }
+
+    private Optional<StoreTasks> of(Job job) {
+        return tasks.stream()
+                .filter(own -> own.store().id() == job.store() && !stores.isDown(own.store()))
+                .findFirst();
+    }
+
+    @Override
+    public boolean accepts(Job job) {
+        return !job.isLimited(stores)
+                && switch (job.kind()) {
+                    case COPY -> of(job).filter(StoreTasks::isStandingBy).isPresent();
+                    case VERIFY ->
+                        of(job).filter(own -> BatchReads.isShared(stores, own.store()))
+                                .isPresent();
+                    case STAGE, RELEASE -> stores.all().stream().anyMatch(store -> !stores.isDown(store));
+                };
+    }
+
+    @Override
+    public Set<Long> run(Batch batch, ArchiveContext context) throws FsException, IOException, InterruptedException {
+        StoreTasks own = of(batch.job()).orElse(null);
+        return switch (batch.job().kind()) {
+            case COPY -> own == null ? Set.of() : own.copy(batch, staging.until(context.stop()));
+            case VERIFY -> own == null ? Set.of() : BatchReads.run(batch, context, own.store());
+            case STAGE -> recalls.stage(batch, context.stop());
+            case RELEASE -> BatchReleases.run(batch, context, recalls::isStaging);
+        };
+    }
+
+    @Override
+    public void start(Runnable work) {
+        threads.start("archive-batch", work::run);
+    }
+}

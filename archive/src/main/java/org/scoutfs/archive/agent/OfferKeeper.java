@@ -1,0 +1,250 @@
+package org.scoutfs.archive.agent;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.space.Pressure;
+import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.SpaceOffer;
+import org.scoutfs.fs.RenewedMark;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Keeps the {@link SpaceOffer} of the volume true. The agent that releases makes and withdraws it. While programs wait,
+ * each agent that is making room raises its progress, and one that knows why none can be made names the obstacle. One
+ * thread.
+ */
+final class OfferKeeper {
+    private static final long MAX_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Writers wait so long for a dead host to be fenced, or for the lock of a dead agent to expire. */
+    private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** Living mounts commit every ten seconds. */
+    private static final long STUCK_INDEX_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final ArchiveContext context;
+    private final HostClock clock;
+    private final Pressure pressure;
+    private final SpaceMarks marks;
+    private final List<StoreTasks> tasks;
+    private final ReleaseWork releases;
+    private final BooleanSupplier leads;
+    private final ReleasePolicy policy;
+    private final long timeoutSeconds;
+    private final Map<StoreTasks, RenewedMark> archivers = new LinkedHashMap<>();
+
+    /** Whether this agent was the one that releases at the last call. */
+    private volatile boolean led;
+
+    private long progress;
+
+    /** When the progress last rose, or no program waited. */
+    private long progressNanos;
+
+    /** When an agent last did work that makes room, or no program waited. */
+    private long workNanos;
+
+    /** Whether this agent has done such work since the progress last rose. */
+    private boolean worked;
+
+    private long releasedBytes;
+
+    /** The store whose failure this agent has last named as the obstacle, and that text. */
+    private long blamedStore;
+
+    private String blame = "";
+
+    /** Where the index of changes ends, and since when. */
+    private long stableSeq;
+
+    private long stableNanos;
+
+    /** @param leads whether this agent is the one that releases */
+    OfferKeeper(
+            ArchiveContext context,
+            SpaceMarks marks,
+            List<StoreTasks> tasks,
+            ReleaseWork releases,
+            BooleanSupplier leads,
+            AgentOptions options) {
+        this.context = context;
+        this.clock = context.clock();
+        this.pressure = context.pressure();
+        this.marks = marks;
+        this.tasks = tasks;
+        this.releases = releases;
+        this.leads = leads;
+        this.policy = options.policy(context.stores().settings());
+        this.timeoutSeconds = options.spaceWaitSeconds(context.stores().settings());
+        this.progressNanos = clock.nanoTime();
+        this.workNanos = clock.nanoTime();
+        tasks.forEach(
+                store -> archivers.put(store, marks.archiverOf(store.store().id())));
+    }
+
+    /** Whether this agent has just become the one that releases. */
+    boolean isDue() {
+        return !led && leads.getAsBoolean();
+    }
+
+    /** Changes the offer if that is due, and returns whether the volume has one afterwards. */
+    boolean keep(@Nullable SpaceOffer present) throws FsException {
+        boolean leader = leads.getAsBoolean();
+        boolean begins = leader && !led;
+        for (Map.Entry<StoreTasks, RenewedMark> store : archivers.entrySet()) {
+            if (store.getKey().isHeld()) {
+                store.getValue().update(pressure.isUrgent() ? "alive" : "");
+            }
+        }
+        SpaceOffer next;
+        if (leader && !policy.hasWatermarks()) {
+            next = null;
+        } else if (begins || leader && present == null) {
+            // Mounts that have given up on the former agent wait again.
+            next = present == null
+                    ? new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "")
+                    : new SpaceOffer(timeoutSeconds, present.serial() + 1, present.progress() + 1, false, "");
+        } else {
+            next = present == null || tasks.isEmpty() ? present : next(present, leader);
+        }
+        if (!Objects.equals(next, present)) {
+            marks.write(next);
+        }
+        led = leader;
+        if (leader) {
+            marks.removeStale();
+        }
+        return next != null;
+    }
+
+    private SpaceOffer next(SpaceOffer present, boolean leader) throws FsException {
+        long now = clock.nanoTime();
+        if (present.progress() != progress || !pressure.isUrgent()) {
+            progress = present.progress();
+            progressNanos = now;
+        }
+        worked = pressure.isUrgent() && (isMakingRoom() || worked);
+        if (worked || !pressure.isUrgent()) {
+            workNanos = now;
+        }
+        long stepNanos = present.timeoutSeconds() == 0
+                ? MAX_PROGRESS_NANOS
+                : Math.min(MAX_PROGRESS_NANOS, TimeUnit.SECONDS.toNanos(present.timeoutSeconds()) / 4);
+        long rises = 0;
+        boolean over = leader && !pressure.isUrgent()
+                || !blame.isEmpty()
+                        && present.obstacle().equals(blame)
+                        && context.failureOf(blamedStore).isEmpty();
+        String obstacle = over ? "" : present.obstacle();
+        if (now - progressNanos >= stepNanos && (worked || awaitsRecovery())) {
+            worked = false;
+            rises = 1;
+            obstacle = "";
+        } else if (now - progressNanos >= 2 * stepNanos && obstacle.isEmpty()) {
+            obstacle = obstacle(leader);
+            if (!obstacle.isEmpty()) {
+                context.log().problem("programs wait for space, and no room can be made: " + obstacle);
+            }
+        }
+        boolean active = leader ? pressure.isDemanded() : present.active();
+        SpaceOffer next =
+                new SpaceOffer(present.timeoutSeconds(), present.serial(), progress + rises, active, obstacle);
+        return next.equals(present)
+                ? present
+                : new SpaceOffer(next.timeoutSeconds(), next.serial() + 1, next.progress(), active, obstacle);
+    }
+
+    private boolean isMakingRoom() {
+        long before = releasedBytes;
+        releasedBytes = context.log().get(AgentCount.BYTES_RELEASED);
+        return releasedBytes != before
+                || releases.isBusy()
+                        && context.stores().all().stream()
+                                .allMatch(store -> context.failureOf(store.id()).isEmpty())
+                || tasks.stream()
+                        .anyMatch(store -> store.isWorking()
+                                && context.failureOf(store.store().id()).isEmpty()
+                                && store.work().archiver().isMakingRoom());
+    }
+
+    /** Whether the work stands still only until the cluster has recovered from the death of a host or an agent. */
+    private boolean awaitsRecovery() throws FsException {
+        if (clock.nanoTime() - workNanos >= RECOVERY_NANOS) {
+            return false;
+        }
+        long stable = context.volume().stableSeq();
+        if (stable != stableSeq) {
+            stableSeq = stable;
+            stableNanos = clock.nanoTime();
+        }
+        return clock.nanoTime() - stableNanos >= STUCK_INDEX_NANOS
+                || tasks.stream()
+                        .anyMatch(store -> store.work().isLockedOut()
+                                && !marks.hasArchiver(store.store().id())
+                                && context.failureOf(store.store().id()).isEmpty());
+    }
+
+    /** Returns a phrase that stays the same as long as its cause; empty if this agent does not know why. */
+    private String obstacle(boolean leader) throws FsException {
+        for (long store : context.stores().wanted(context.volume())) {
+            String failure = context.failureOf(store);
+            if (!failure.isEmpty()) {
+                blamedStore = store;
+                blame = SpaceOffer.asObstacle(
+                        "the store " + context.stores().shown(store) + " cannot be used: " + failure);
+                return blame;
+            }
+        }
+        if (!leader || policy.excess(context.volume().space(), pressure) == 0) {
+            return "";
+        }
+        long bytes = 0;
+        long largest = 0;
+        long largestBytes = 0;
+        for (long ino : pressure.uses().keySet()) {
+            long own = pressure.isWritten(ino) ? allocatedBytes(ino) : 0;
+            bytes += own;
+            largest = own > largestBytes ? ino : largest;
+            largestBytes = Math.max(largestBytes, own);
+        }
+        if (2 * bytes >= context.volume().space().totalBytes()) {
+            // All users can read this in the troubles of a mount, so it has no name of a file.
+            return "the files that are being written, such as inode " + largest
+                    + ", do not fit into the data device, and a file is released only when it is complete";
+        }
+        if (context.log().troubles().of(ArchiveTrouble.ARCHIVING).stream().anyMatch(ino -> ino != RuleBook.TROUBLE)) {
+            return "some files cannot be archived, for example because a store is full, and no others can be released;"
+                    + " 'scoutfs archive status' says why they fail";
+        }
+        return "the files on the data device are pinned, kept by a rule"
+                + (policy.keepYields() || policy.keepSeconds() == 0 ? "" : " or by the setting 'keep'")
+                + ", or cannot be archived; 'scoutfs archive explain FILE' says why a file stays";
+    }
+
+    /** Counts also the blocks that fallocate has given. */
+    private long allocatedBytes(long ino) throws FsException {
+        try (VolumeFile file = context.volume().open(ino, Volume.Access.READ)) {
+            return file.online(0, Long.MAX_VALUE & -VolumeFile.BLOCK).stream()
+                    .mapToLong(range -> range.to() - range.from())
+                    .sum();
+        } catch (FsException e) {
+            if (Volume.isGone(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+}

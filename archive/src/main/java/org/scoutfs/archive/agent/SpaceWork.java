@@ -1,0 +1,93 @@
+package org.scoutfs.archive.agent;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.space.Pressure;
+import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fs.RenewedMark;
+import org.scoutfs.host.HostClock;
+
+/**
+ * A session's part in letting programs wait for space (docs/dev/archive-store.md#space). It follows the marks of the
+ * volume into the {@link Pressure}, and publishes what this agent's staging lacks and what programs on its host have
+ * read. One thread.
+ */
+final class SpaceWork {
+    private static final long POLL_MS = 200;
+    private static final long NO_OFFER_MS = 5000;
+
+    /**
+     * The index of changes ends before the oldest open transaction of any mount, so all commit often under pressure.
+     */
+    private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    private static final long READS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final ArchiveContext context;
+    private final HostClock clock;
+    private final Pressure pressure;
+    private final SessionThreads threads;
+    private final long pollMs;
+    private final SpaceMarks marks;
+    private final RenewedMark demand;
+    private final OfferKeeper offers;
+    private long committedNanos;
+    private long readsNanos;
+    private long readsSeconds;
+
+    SpaceWork(
+            ArchiveContext context,
+            SpaceMarks marks,
+            OfferKeeper offers,
+            AgentOptions options,
+            SessionThreads threads) {
+        this.context = context;
+        this.clock = context.clock();
+        this.pressure = context.pressure();
+        this.threads = threads;
+        this.pollMs = Math.max(POLL_MS, options.pollMs());
+        this.marks = marks;
+        this.demand = marks.demandOf(context.volume().ident());
+        this.offers = offers;
+        this.committedNanos = clock.nanoTime();
+        this.readsNanos = clock.nanoTime();
+    }
+
+    void start() {
+        threads.loop("archive-space", "cannot follow the demand for space", this::turn, offers::isDue);
+    }
+
+    private long turn() throws FsException {
+        SpaceMarks.View view = marks.read();
+        boolean demanded = pressure.isDemanded();
+        boolean urgent = pressure.isUrgent();
+        pressure.update(view);
+        if (demanded != pressure.isDemanded() || urgent != pressure.isUrgent()) {
+            threads.wake();
+        }
+        boolean offered = offers.keep(view.offer());
+        demand.update(offered ? pressure.ownDemand().text() : "");
+        if (pressure.isUrgent() && clock.nanoTime() - committedNanos >= COMMIT_NANOS) {
+            context.volume().sync();
+            committedNanos = clock.nanoTime();
+        }
+        if (offered && clock.nanoTime() - readsNanos >= READS_NANOS) {
+            readsNanos = clock.nanoTime();
+            shareReads();
+        }
+        return offered ? pollMs : Math.max(pollMs, NO_OFFER_MS);
+    }
+
+    /** The status of this agent takes them into the stores. */
+    private void shareReads() throws FsException {
+        long since = Math.min(readsSeconds, context.nowSeconds());
+        readsSeconds = context.nowSeconds();
+        context.volume().readTimes().entrySet().stream()
+                .filter(read -> read.getValue() >= since)
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(read ->
+                        context.stores().all().forEach(store -> store.reads().add(read.getKey(), read.getValue())));
+    }
+}

@@ -1,0 +1,91 @@
+package org.scoutfs.archive.copy;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import org.scoutfs.archive.movers.Batch;
+import org.scoutfs.archive.movers.Job;
+import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.error.FsException;
+
+/**
+ * Copies a batch of files into a store for the agent that has the lock of that store. The tag of a file is its version.
+ */
+public final class BatchCopies {
+    private BatchCopies() {}
+
+    /** The files of a writer, as its queue sees them. */
+    record Items(StoreSet stores, Runnable wake) implements SharedQueue.Items<StoreWriter.Item> {
+        @Override
+        public Batch.Entry entry(StoreWriter.Item file) {
+            return new Batch.Entry(file.ino(), file.state().version());
+        }
+
+        @Override
+        public long bytes(StoreWriter.Item file) {
+            return file.bytes();
+        }
+
+        /**
+         * A mover gives up a file that changes, so it gets no large one that never settles. Released contents come out
+         * of another store, whose limit holds too.
+         */
+        @Override
+        public boolean isMovable(StoreWriter.Item file) {
+            return (file.unchanged() || Copier.isSmall(file.state()))
+                    && (file.state().offline() == 0 || file.elsewhere() && !Job.STAGE.isLimited(stores));
+        }
+
+        @Override
+        public void returned() {
+            wake.run();
+        }
+    }
+
+    /**
+     * Returns the files that have got their records.
+     *
+     * @param threadCount of the executor
+     */
+    public static Set<Long> run(
+            Batch batch, Staging staging, ArchiveStore store, ExecutorService threads, int threadCount)
+            throws FsException, IOException, InterruptedException {
+        store.checkOwner();
+        Map<Long, Long> versions = batch.tags();
+        List<StoreWriter.Item> due = staging.files().read(batch.inos()).stream()
+                .filter(file -> file.needsCopyIn(store)
+                        && Objects.equals(versions.get(file.ino()), file.facts().version()))
+                .map(file -> StoreWriter.Item.of(
+                        file, true, SumCheck.of(file.facts()).isGiven(), staging.stores()))
+                .toList();
+        FileResults files = new FileResults(staging, store);
+        Records records = new Records(staging.context(), store, files, threads);
+        Set<Long> archived = new HashSet<>();
+        try (ObjectsWriter writer = new ObjectsWriter(staging, store, files, threads, threadCount, () -> {})) {
+            writer.keep(due);
+            do {
+                for (List<StoreWriter.Done> some = writer.confirmed(); !some.isEmpty(); some = writer.confirmed()) {
+                    records
+                            .set(some.stream()
+                                    .map(file -> file.result().written())
+                                    .filter(Objects::nonNull)
+                                    .toList())
+                            .stream()
+                            .filter(file -> file.result().outcome() == Result.Outcome.ARCHIVED)
+                            .forEach(file -> archived.add(file.ino()));
+                }
+            } while (!staging.context().isStopped() && writer.await());
+        } finally {
+            // The other agent tries again, and reports what stays wrong.
+            due.forEach(file -> files.over(file.ino()));
+        }
+        return archived;
+    }
+}

@@ -1,0 +1,308 @@
+package org.scoutfs.archive.movers;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
+import org.scoutfs.host.HostClock;
+
+/**
+ * Gives batches of a {@link Backlog} to movers, reads their replies, and takes batches back from those that are dead or
+ * slow. It has a thread while files wait or are with movers.
+ */
+final class Dispatcher<T> {
+    /** A mover has so many batches of a job, so that it works on while one is replaced. */
+    static final int BATCHES = 2;
+
+    /** The largest batch has so many times the bytes of the smallest. */
+    private static final int MAX_FACTOR = 128;
+
+    /** Files that this host gets to within this time are not worth the marks. */
+    private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long ROSTER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The thread waits so long for more files. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A mover loses its batches if in this time it has moved no more than a quarter of what the fastest host has. */
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int SLOW_FACTOR = 4;
+
+    private final ArchiveContext context;
+    private final HostClock clock;
+    private final Job job;
+    private final SharedQueue.Items<T> items;
+    private final Backlog<T> backlog;
+    private final long batchBytes;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile int available;
+
+    // Only the thread that has set running uses the following fields.
+    private final SortedMap<Long, MoverState> movers = new TreeMap<>();
+    private final List<Given> given = new ArrayList<>();
+    private final List<AttributeChange> changes = new ArrayList<>();
+    private long rosterNanos;
+    private Progress own;
+    private double bestRate;
+
+    /** How many bytes a host had moved at some time. */
+    private record Progress(long nanos, long bytes) {
+        double rateSince(Progress before) {
+            return (double) (bytes - before.bytes) / Math.max(1, nanos - before.nanos);
+        }
+    }
+
+    /** A batch that a mover has. */
+    private final class Given {
+        final MoverState mover;
+        final BatchMarks marks;
+
+        /** Null for a batch without files. */
+        final Backlog.@Nullable Share<T> share;
+
+        Progress judged = new Progress(clock.nanoTime(), 0);
+
+        Given(MoverState mover, BatchMarks marks, Backlog.@Nullable Share<T> share) {
+            this.mover = mover;
+            this.marks = marks;
+            this.share = share;
+        }
+    }
+
+    /** @param batchBytes of the smallest batch */
+    Dispatcher(ArchiveContext context, Job job, SharedQueue.Items<T> items, Backlog<T> backlog, long batchBytes) {
+        this.context = context;
+        this.clock = context.clock();
+        this.job = job;
+        this.items = items;
+        this.backlog = backlog;
+        this.batchBytes = batchBytes;
+        this.rosterNanos = clock.nanoTime() - ROSTER_NANOS;
+        this.own = new Progress(clock.nanoTime(), 0);
+    }
+
+    /** Returns how many movers may take batches now. Any thread. */
+    int movers() {
+        return available;
+    }
+
+    /** Batches shrink with the backlog, so that all hosts end together. Any thread. */
+    long batchWeight() {
+        return Math.clamp(
+                backlog.movableWeight() / (2L * BATCHES * (1 + available)), batchBytes, MAX_FACTOR * batchBytes);
+    }
+
+    /** Whether batches are smaller than they may be. Any thread. */
+    boolean wouldGiveMore() {
+        return batchWeight() < MAX_FACTOR * batchBytes;
+    }
+
+    /**
+     * Starts the thread if there are movers, unless it runs. A volume of format version 1 has no movers. Any thread.
+     */
+    void start() throws FsException {
+        VolumeIndexes indexes = running.get() ? null : context.volume().indexes();
+        if (indexes == null || context.isStopped() || !running.compareAndSet(false, true)) {
+            return;
+        }
+        boolean started = false;
+        try {
+            readRoster(indexes);
+            if (!movers.isEmpty()) {
+                own = new Progress(clock.nanoTime(), job.movedBytes(context.stores()));
+                context.stores().host().threads().platform("archive-dispatch", () -> run(indexes));
+                started = true;
+            }
+        } finally {
+            if (!started) {
+                running.set(false);
+            }
+        }
+    }
+
+    private void run(VolumeIndexes indexes) {
+        try {
+            clock.sleep(DELAY_NANOS);
+            for (long busyNanos = clock.nanoTime() - DELAY_NANOS;
+                    !context.isStopped() && clock.nanoTime() - busyNanos < LINGER_NANOS; ) {
+                if (!given.isEmpty() || !movers.isEmpty() && backlog.movableFiles() > 0) {
+                    turn(indexes);
+                    busyNanos = clock.nanoTime();
+                }
+                clock.sleep(POLL_NANOS);
+            }
+            endAll();
+            write(indexes);
+        } catch (FsException e) {
+            // The job meets the same failure if it concerns more than the marks. The movers remove what is left.
+            movers.values().forEach(MoverState::rest);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            endAll();
+            changes.clear();
+            available = 0;
+            running.set(false);
+        }
+    }
+
+    private void endAll() {
+        List.copyOf(given).forEach(batch -> end(batch, new BitSet()));
+    }
+
+    private void turn(VolumeIndexes indexes) throws FsException {
+        readRoster(indexes);
+        if (clock.nanoTime() - own.nanos >= WINDOW_NANOS) {
+            Progress now = new Progress(clock.nanoTime(), job.movedBytes(context.stores()));
+            bestRate = Math.max(bestRate / 2, now.rateSince(own));
+            own = now;
+        }
+        Map<Long, FileFacts> files = BatchMarks.facts(
+                indexes, given.stream().map(batch -> batch.marks).toList());
+        for (Given batch : List.copyOf(given)) {
+            follow(batch, files.get(batch.marks.ino()));
+        }
+        boolean calls = false;
+        for (int round = 0; round < BATCHES && !job.isLimited(context.stores()); round++) {
+            for (MoverState mover : movers.values()) {
+                calls |= give(mover) && !mover.expectsBatches();
+            }
+        }
+        write(indexes);
+        if (calls) {
+            indexes.change(
+                    List.of(Roster.call(context.stores().host().random().nextLong())), VolumeIndexes.Failed.THROW);
+            // The other hosts need the root, and would have to wait for this commit.
+            context.volume().sync();
+        }
+    }
+
+    private void readRoster(VolumeIndexes indexes) throws FsException {
+        if (clock.nanoTime() - rosterNanos >= ROSTER_NANOS) {
+            Map<Long, String> listed = new TreeMap<>(Roster.read(indexes).movers());
+            listed.remove(Roster.numberOf(context.volume()));
+            movers.keySet().retainAll(listed.keySet());
+            listed.forEach((number, name) -> movers.computeIfAbsent(number, _ -> new MoverState(number, name, clock)));
+            rosterNanos = clock.nanoTime();
+        }
+        available = (int)
+                movers.values().stream().filter(mover -> !mover.isResting()).count();
+    }
+
+    /** A batch whose marks the volume refuses is missed at the next turn, and so comes back. */
+    private void write(VolumeIndexes indexes) throws FsException {
+        if (!changes.isEmpty()) {
+            indexes.change(changes, (_, _) -> {});
+            changes.clear();
+            context.volume().sync();
+        }
+    }
+
+    private void follow(Given batch, @Nullable FileFacts file) {
+        MoverState mover = batch.mover;
+        if (file == null || !batch.marks.isOrderedIn(file)) {
+            mover.rest();
+            end(batch, new BitSet());
+            return;
+        }
+        Reply reply = batch.marks.replyIn(file);
+        if (reply instanceof Reply.Done(BitSet done)) {
+            mover.hasEnded(!done.isEmpty());
+            // A mover that fails quickly would take the whole backlog, and leave it to this host alone.
+            if (batch.share != null && done.isEmpty()) {
+                mover.rest();
+            }
+            end(batch, done);
+        } else if (reply instanceof Reply.Refused
+                || !movers.containsKey(mover.number)
+                || batch.share != null && !backlog.isAway(batch.share)) {
+            mover.rest();
+            end(batch, new BitSet());
+        } else if (clock.nanoTime() - batch.judged.nanos >= WINDOW_NANOS) {
+            judge(batch, reply instanceof Reply.Working(long bytes) ? bytes : -1);
+        }
+    }
+
+    /** @param movedBytes -1 if the mover has not replied at all */
+    private void judge(Given batch, long movedBytes) {
+        Progress now = new Progress(clock.nanoTime(), movedBytes);
+        double rate = now.rateSince(batch.judged);
+        batch.judged = now;
+        if (SLOW_FACTOR * rate > bestRate) {
+            bestRate = Math.max(bestRate, rate);
+            batch.mover.works();
+            return;
+        }
+        if (batch.share != null) {
+            context.log()
+                    .info("the agent " + batch.mover.name + (rate > 0 ? " is slow" : " makes no progress")
+                            + ", so this host takes over " + Counted.of(batch.share.items.size(), "file") + " from it");
+        }
+        if (movedBytes < 0) {
+            // If it is alive, it adds itself again.
+            changes.add(Roster.entry(batch.mover.number, null));
+        }
+        batch.mover.rest();
+        end(batch, new BitSet());
+    }
+
+    private void end(Given batch, BitSet done) {
+        given.remove(batch);
+        changes.addAll(batch.marks.removal());
+        if (batch.share != null) {
+            backlog.giveBack(batch.share, done);
+            items.returned();
+        }
+    }
+
+    /** Gives a mover its next batch, and returns whether it has. No file waits for a mover that may be dead. */
+    private boolean give(MoverState mover) throws FsException {
+        long has = given.stream().filter(batch -> batch.mover == mover).count();
+        if (mover.isResting() || has >= (mover.isAlive() ? BATCHES : 1)) {
+            return false;
+        }
+        if (!mover.isAlive()) {
+            Optional<T> any = backlog.peek();
+            any.ifPresent(file -> order(mover, items.entry(file).ino(), null));
+            return any.isPresent();
+        }
+        Backlog.Share<T> share = backlog.share(batchWeight());
+        if (share == null) {
+            return false;
+        }
+        Given batch = order(mover, items.entry(share.items.getFirst().file()).ino(), share);
+        if (!items.admit(share.weight())) {
+            end(batch, new BitSet());
+            mover.rest();
+        }
+        return true;
+    }
+
+    private Given order(MoverState mover, long ino, Backlog.@Nullable Share<T> share) {
+        long number = context.stores().host().random().nextLong() & IndexMark.MAX_NUMBER;
+        Given batch =
+                new Given(mover, new BatchMarks(ino, new IndexMark(IndexMark.Kind.BATCH, mover.number, number)), share);
+        List<Batch.Entry> files = share == null
+                ? List.of()
+                : share.items.stream().map(item -> items.entry(item.file())).toList();
+        given.add(batch);
+        changes.addAll(batch.marks.order(new Batch(job, files)));
+        return batch;
+    }
+}

@@ -1,0 +1,55 @@
+package org.scoutfs.archive.movers;
+
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.Marks;
+
+/**
+ * The marks of the root directory that name the movers. They change when an agent starts or ends, and when movers that
+ * have been idle are called.
+ *
+ * @param movers their names for messages, by their numbers
+ * @param call changes whenever a mover is given a batch that it does not expect
+ */
+record Roster(SortedMap<Long, String> movers, String call) {
+    private static final String FAMILY = Marks.PLAIN + "mover.";
+    private static final String CALL = FAMILY + "call";
+    private static final Pattern MOVER = Pattern.compile(Pattern.quote(FAMILY) + "(\\p{XDigit}{8})");
+
+    static Roster read(VolumeIndexes indexes) throws FsException {
+        Map<String, String> marks = indexes.rootMarks(FAMILY);
+        SortedMap<Long, String> movers = new TreeMap<>();
+        marks.forEach((name, value) -> {
+            Matcher mover = MOVER.matcher(name);
+            if (mover.matches()) {
+                movers.put(Long.parseLong(mover.group(1), 16), value);
+            }
+        });
+        return new Roster(movers, marks.getOrDefault(CALL, ""));
+    }
+
+    /**
+     * Returns the number of the mover on a mount. An agent that is started again finds the batches of the one before.
+     */
+    static long numberOf(Volume volume) {
+        return Integer.toUnsignedLong(volume.ident().hashCode());
+    }
+
+    /** @param name null removes the mover */
+    static AttributeChange entry(long mover, @Nullable String name) {
+        return new AttributeChange(Volume.ROOT, FAMILY + HexFormat.of().toHexDigits((int) mover), name);
+    }
+
+    static AttributeChange call(long random) {
+        return new AttributeChange(Volume.ROOT, CALL, HexFormat.of().toHexDigits(random));
+    }
+}

@@ -1,0 +1,67 @@
+package org.scoutfs.archive.release;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.movers.Batch;
+import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+
+/**
+ * Releases a batch of files that another process has found due, with all the checks of any release. The tag of a file
+ * is its version.
+ */
+public final class BatchReleases {
+    /** The files of a {@link Releaser}, as its queue sees them. */
+    static final class Items implements SharedQueue.Items<FileStatus> {
+        @Override
+        public Batch.Entry entry(FileStatus file) {
+            return new Batch.Entry(file.ino(), file.facts().version());
+        }
+
+        @Override
+        public long bytes(FileStatus file) {
+            return file.state().online() * VolumeFile.BLOCK;
+        }
+
+        /** A file that is partly offline is being read, or has just been. */
+        @Override
+        public boolean isMovable(FileStatus file) {
+            return file.state().offline() == 0;
+        }
+    }
+
+    private BatchReleases() {}
+
+    /**
+     * Returns the files that it has released. The other process counts them, and finds and reports why others stay.
+     *
+     * @param isStaging as for a {@link Releaser}
+     */
+    public static Set<Long> run(Batch batch, ArchiveContext context, LongPredicate isStaging)
+            throws FsException, IOException {
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        Releaser releaser = new Releaser(context.with(new AgentLog(nowhere, nowhere, false)), isStaging, false);
+        Map<Long, Long> versions = batch.tags();
+        List<FileStatus> files = releaser.statuses().read(batch.inos()).stream()
+                .filter(file ->
+                        Objects.equals(versions.get(file.ino()), file.facts().version()))
+                .toList();
+        List<Releaser.Result> results = releaser.releaseHere(files);
+        return IntStream.range(0, files.size())
+                .filter(i -> results.get(i).outcome() == Releaser.Outcome.RELEASED)
+                .mapToObj(i -> files.get(i).ino())
+                .collect(Collectors.toSet());
+    }
+}

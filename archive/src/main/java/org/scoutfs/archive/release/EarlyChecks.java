@@ -1,0 +1,150 @@
+package org.scoutfs.archive.release;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.BulkOrder;
+import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.error.FsException;
+
+/**
+ * A trick: the copies of one batch of files are checked before their turn, on another thread. Those of small files are
+ * read with one request for neighbours in a pack, and the files themselves with one call for many. That releases small
+ * files some ten times as fast ({@code bench/recall.sh}), and keeps many larger ones in flight ({@code bench/far.sh}).
+ * It decides and reports nothing. The {@link CopyCheck} repeats whatever was not found sound here. One thread at a
+ * time.
+ */
+final class EarlyChecks {
+    private final Set<Copy> sound = new HashSet<>();
+    private final Set<ObjectName> equal = new HashSet<>();
+
+    static boolean isSmall(VolumeFile.State state) {
+        return state.size() <= BulkOrder.CONTENT_BYTES && state.offline() == 0;
+    }
+
+    /**
+     * Returns the bytes that the checks of a batch move from each store. A file that is partly offline counts as huge.
+     */
+    static long bytes(List<FileStatus> batch) {
+        boolean whole = batch.stream().allMatch(file -> file.state().offline() == 0);
+        return whole ? batch.stream().mapToLong(file -> file.state().size()).sum() : Long.MAX_VALUE;
+    }
+
+    /** Checks some small files, or one other. The stores of their rules have records of them. */
+    static EarlyChecks of(ArchiveContext context, CopyCheck check, List<FileStatus> batch) {
+        EarlyChecks checks = new EarlyChecks();
+        try {
+            if (batch.size() > 1) {
+                checks.checkSmall(context, check, batch);
+            } else {
+                checks.checkOne(context, check, batch.getFirst());
+            }
+        } catch (FsException | IOException e) {
+            // The check of each file reports it.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return checks;
+    }
+
+    private static boolean isEarly(ArchiveContext context, FileStatus file, ArchiveStore store) {
+        return file.wanted().contains(store.id())
+                && !file.isDamaged(Objects.requireNonNull(file.current(store)))
+                && !context.stores().isDown(store)
+                && !context.stores().isPaused(store);
+    }
+
+    private void checkOne(ArchiveContext context, CopyCheck check, FileStatus file)
+            throws FsException, IOException, InterruptedException {
+        for (ArchiveStore store : context.stores().all()) {
+            if (isEarly(context, file, store)) {
+                ArchiveRecord record = Objects.requireNonNull(file.current(store));
+                StoredObject table = check.requireSound(file, store, record, this, null);
+                if (check.firstDifference(file, store, record, this, table) != null || context.isStopped()) {
+                    return;
+                }
+                sound.add(new Copy(store, record.place()));
+                equal.add(record.object());
+            }
+        }
+    }
+
+    private void checkSmall(ArchiveContext context, CopyCheck check, List<FileStatus> files) throws FsException {
+        for (ArchiveStore store : context.stores().all()) {
+            List<Place> places = files.stream()
+                    .filter(file -> isEarly(context, file, store))
+                    .map(file -> Objects.requireNonNull(file.current(store)).place())
+                    .toList();
+            for (SmallObjects group : SmallObjects.group(places)) {
+                if (!context.stores().isDown(store) && !context.stores().isPaused(store)) {
+                    checkGroup(context.stores(), check, store, group);
+                }
+            }
+        }
+        Map<Long, SmallFile> contents = new HashMap<>();
+        context.volume()
+                .small(files.stream().map(FileStatus::ino).toList(), ArchiveStore.RECORD)
+                .forEach(file -> contents.put(file.ino(), file));
+        for (FileStatus file : files) {
+            SmallFile read = contents.get(file.ino());
+            for (ArchiveRecord record : read == null ? List.<ArchiveRecord>of() : file.copies()) {
+                if (!isEqual(record)
+                        && Objects.requireNonNull(read).version() == record.version()
+                        && record.object().isOf(MemorySegment.ofArray(read.contents()))) {
+                    equal.add(record.object());
+                }
+            }
+        }
+    }
+
+    private void checkGroup(StoreSet stores, CopyCheck check, ArchiveStore store, SmallObjects group) {
+        try {
+            // The last one shows that the pack has its length. One that prune has moved is checked alone.
+            CopyCheck.Inspected pack = check.durable(store, group.places().getLast());
+            if (pack.object().cold()
+                    || !pack.object().name().equals(group.places().getLast().object())) {
+                return;
+            }
+            List<Place> unread = new ArrayList<>();
+            for (Place place : group.places()) {
+                if (check.needsReading(new Copy(store, place), 0, pack)) {
+                    unread.add(place);
+                } else {
+                    sound.add(new Copy(store, place));
+                }
+            }
+            for (SmallObjects some : SmallObjects.group(unread)) {
+                stores.call(store, () -> some.read(store)).forEach(one -> sound.add(new Copy(store, one.place())));
+            }
+        } catch (IOException e) {
+            // The check of each file reports it.
+        }
+    }
+
+    /** Whether a copy that is not known to be damaged was made durable, and has passed its check. */
+    boolean isSound(Copy copy) {
+        return sound.contains(copy);
+    }
+
+    /** Whether a file was found to have the bytes of a copy. */
+    boolean isEqual(ArchiveRecord record) {
+        return equal.contains(record.object());
+    }
+}

@@ -1,0 +1,113 @@
+package org.scoutfs.archive.release;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.release.Releaser.Outcome;
+import org.scoutfs.archive.release.Releaser.Result;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.error.Reason;
+import org.scoutfs.format.IndexMark;
+
+/** Says what keeps a file online, from its rule, pins, records and uses alone. One thread. */
+final class Holds {
+    /** A file that is being executed or staged is checked again so much later. */
+    static final long IN_USE_SECONDS = 60;
+
+    /**
+     * A file that was just written or partly staged stays until the mount of its program has had the time to name it.
+     */
+    private static final long NAMING_SECONDS = 3;
+
+    private final ArchiveContext context;
+    private final StoreSet stores;
+    private final LongPredicate isStaging;
+
+    /** The stores that were reported as down, and have not answered since. */
+    private final Set<Long> reportedDown = new HashSet<>();
+
+    Holds(ArchiveContext context, LongPredicate isStaging) {
+        this.context = context;
+        this.stores = context.stores();
+        this.isStaging = isStaging;
+    }
+
+    static long freedBlocks(FileStatus file) {
+        return file.rule().stub().freedBlocks(file.state());
+    }
+
+    /** Returns why a file is not due, by its status alone; null if it is. */
+    @Nullable
+    Result held(FileStatus file, long keepSeconds) {
+        boolean inUse = isStaging.test(file.ino())
+                || !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()
+                || context.pressure().uses().containsKey(file.ino());
+        long sinceWrite = Math.abs(context.nowSeconds() - file.state().mtime().seconds());
+        boolean mayBeInUse =
+                context.pressure().isDemanded() && (file.state().offline() > 0 || sinceWrite < NAMING_SECONDS);
+        return held(file, mayBeInUse ? Math.max(keepSeconds, NAMING_SECONDS) : keepSeconds, inUse);
+    }
+
+    private @Nullable Result held(FileStatus file, long keepSeconds, boolean inUse) {
+        long now = context.nowSeconds();
+        if (!file.hasContents() || freedBlocks(file) == 0) {
+            return Result.of(Outcome.NOTHING);
+        }
+        if (!file.rule().releases() || keepSeconds == Rule.NEVER) {
+            return Result.of(Outcome.NEVER);
+        }
+        if (file.ruled().pinnedUntil() > now) {
+            return Result.of(Outcome.PINNED);
+        }
+        if (inUse) {
+            return Result.kept(IN_USE_SECONDS);
+        }
+        if (!file.isInAllStores()) {
+            return Result.of(Outcome.NOT_ARCHIVED);
+        }
+        if (file.hasWrongSum()) {
+            return Result.of(Outcome.WRONG_SUM);
+        }
+        long left = keepSeconds > 0 ? file.ruled().lastUse(stores.all(), now) + keepSeconds - now : 0;
+        return left > 0 ? Result.kept(left) : heldByStore(file);
+    }
+
+    @Nullable
+    Result heldByStore(FileStatus file) {
+        for (long id : file.wanted()) {
+            ArchiveStore store = stores.store(id);
+            IOException down = store == null ? stores.whyMissing(id) : stores.whyDown(store);
+            if (down != null) {
+                return storeDown(id, down);
+            }
+            if (store == null || file.current(store) == null) {
+                return Result.of(Outcome.NOT_ARCHIVED);
+            }
+        }
+        return null;
+    }
+
+    Result storeDown(long store, IOException why) {
+        if (reportedDown.add(store)) {
+            context.log().problem("files that need a store which does not answer are not released: " + Reason.of(why));
+        }
+        return new Result(Outcome.STORE_DOWN, 0, IN_USE_SECONDS);
+    }
+
+    void storeAnswers(long store) {
+        reportedDown.remove(store);
+    }
+
+    /** Whether nothing but its readers keeps a file online. A user's request is for all of it. */
+    boolean isOnlyRead(FileStatus file) {
+        boolean wantedWhole = context.pressure().isWritten(file.ino())
+                || file.facts().marks(IndexMark.Kind.STAGE).stream().anyMatch(mark -> mark.low() != IndexMark.AWAITED);
+        return held(file, 0, wantedWhole) == null;
+    }
+}

@@ -1,0 +1,36 @@
+package org.scoutfs.archive.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.scoutfs.host.HostClock;
+
+/** How fast a count of bytes has grown in the last minute. One thread. */
+public final class ByteRate {
+    public static final long WINDOW_SECONDS = 60;
+
+    private final HostClock clock;
+    private final LongSupplier count;
+    private final List<Sample> samples = new ArrayList<>();
+
+    private record Sample(long nanos, long bytes) {}
+
+    public ByteRate(HostClock clock, LongSupplier count) {
+        this.clock = clock;
+        this.count = count;
+        samples.add(new Sample(clock.nanoTime(), count.getAsLong()));
+    }
+
+    /** Reads the count, and returns the bytes a second. It has to be called several times a minute. */
+    public long sample() {
+        Sample now = new Sample(clock.nanoTime(), count.getAsLong());
+        samples.add(now);
+        while (now.nanos - samples.get(1).nanos >= TimeUnit.SECONDS.toNanos(WINDOW_SECONDS)) {
+            samples.removeFirst();
+        }
+        Sample first = samples.getFirst();
+        return Math.round(
+                1e9 * (now.bytes - first.bytes) / Math.max(TimeUnit.SECONDS.toNanos(1), now.nanos - first.nanos));
+    }
+}

@@ -1,0 +1,108 @@
+package org.scoutfs.archive.restore;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.ListAhead;
+
+/**
+ * A trick: of some files that are restored in turn, those with one part are read before their turn, and neighbours in a
+ * pack with one request. From a distant bucket that saves a round trip for each file. It orders and reports nothing:
+ * {@link StoredBytes} reads what is missing here. One thread.
+ */
+public final class ContentsAhead implements AutoCloseable {
+    private final StoreSet stores;
+    private final List<Step> steps = new ArrayList<>();
+    private final Map<Long, Integer> stepOf = new HashMap<>();
+    private final Ahead<Map<Long, byte[]>> ahead;
+    private int current = -1;
+    private Map<Long, byte[]> read = Map.of();
+
+    /** Files in one pack, or one file with an object of its own. */
+    private static final class Step {
+        final Place first;
+        final Map<Long, List<Copy>> files = new LinkedHashMap<>();
+        long bytes;
+
+        Step(Place first) {
+            this.first = first;
+        }
+    }
+
+    /** @param files by inode number, in their order */
+    public ContentsAhead(StoreSet stores, SequencedMap<Long, ContentsChoice.Choice> files) {
+        this.stores = stores;
+        files.forEach(this::add);
+        this.ahead = new Ahead<>(stores.slowestLink(), new ListAhead<>(steps, step -> step.bytes, this::read));
+    }
+
+    private void add(long ino, ContentsChoice.Choice file) {
+        long size = file.inode().item().size();
+        List<Copy> copies = StoredBytes.copies(file).stream()
+                .filter(copy -> !copy.store().layout().needsDrives())
+                .toList();
+        if (copies.isEmpty() || size > ArchiveStore.PART_BYTES) {
+            return;
+        }
+        Place place = copies.getFirst().place();
+        Step last = steps.isEmpty() ? null : steps.getLast();
+        if (last == null
+                || !last.first.object().equals(place.object())
+                || last.bytes + size > ArchiveStore.PART_BYTES) {
+            last = new Step(place);
+            steps.add(last);
+        }
+        last.files.put(ino, copies);
+        last.bytes += size;
+        stepOf.put(ino, steps.size() - 1);
+    }
+
+    private Map<Long, byte[]> read(Step step) {
+        Map<Long, byte[]> contents = new HashMap<>();
+        if (SmallObjects.isGrouped(step.first)) {
+            stores.readSmall(step.files).forEach((ino, one) -> contents.put(ino, one.bytes()));
+            return contents;
+        }
+        step.files.forEach((ino, copies) -> {
+            try (CopyReader reader = stores.read(copies, CopyAccess.CHECK)) {
+                byte[] bytes = new byte[(int) Math.min(reader.size(), ArchiveStore.PART_BYTES)];
+                contents.put(
+                        ino, reader.readPart(0, MemorySegment.ofArray(bytes)).toArray(ValueLayout.JAVA_BYTE));
+            } catch (IOException e) {
+                // The file is read again in its turn, which says what is wrong.
+            }
+        });
+        return contents;
+    }
+
+    /** Returns the contents of a file, and starts on those that follow it; null if they have to be read. */
+    public byte @Nullable [] take(long ino) throws IOException {
+        int step = stepOf.getOrDefault(ino, -1);
+        if (step > current) {
+            current = step;
+            Map<Long, byte[]> early = ahead.take(step);
+            read = early == null ? read(steps.get(step)) : early;
+        }
+        return read.get(ino);
+    }
+
+    @Override
+    public void close() {
+        ahead.close();
+    }
+}

@@ -1,0 +1,96 @@
+package org.scoutfs.archive.space;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.SpaceDemand;
+import org.scoutfs.format.SpaceOffer;
+import org.scoutfs.fs.RenewedMark;
+import org.scoutfs.host.HostClock;
+
+/** Reads and writes the marks about space, and tells those of living processes from stale ones. One thread. */
+public final class SpaceMarks {
+    /** While programs wait for space, the agent that archives into a store shows with this mark that it is alive. */
+    private static final String ARCHIVER = SpaceOffer.FAMILY + "archiver.";
+
+    private final VolumeIndexes indexes;
+    private final HostClock clock;
+    private final Map<String, Seen> seen = new TreeMap<>();
+
+    private record Seen(String value, long sinceNanos) {}
+
+    /**
+     * What the marks say at one moment.
+     *
+     * @param offer null if no agent has watermarks
+     */
+    public record View(@Nullable SpaceOffer offer, List<SpaceDemand> demands) {
+        public static final View NONE = new View(null, List.of());
+    }
+
+    public SpaceMarks(VolumeIndexes indexes, HostClock clock) {
+        this.indexes = indexes;
+        this.clock = clock;
+    }
+
+    public View read() throws FsException {
+        Map<String, String> marks = indexes.rootMarks(SpaceOffer.FAMILY);
+        SpaceOffer offer = SpaceOffer.parse(marks.remove(SpaceOffer.NAME));
+        seen.keySet().retainAll(marks.keySet());
+        marks.forEach((name, value) -> seen.merge(
+                name, new Seen(value, clock.nanoTime()), (before, now) -> before.value.equals(value) ? before : now));
+        List<SpaceDemand> demands = new ArrayList<>();
+        seen.forEach((name, mark) -> {
+            SpaceDemand demand = name.startsWith(SpaceDemand.PREFIX) ? SpaceDemand.parse(mark.value) : null;
+            if (demand != null && !isStale(mark)) {
+                demands.add(demand);
+            }
+        });
+        return new View(offer, demands);
+    }
+
+    private boolean isStale(Seen mark) {
+        return clock.nanoTime() - mark.sinceNanos >= RenewedMark.STALE_NANOS;
+    }
+
+    /** Whether the last {@link #read} has found the mark of a living agent that archives into a store. */
+    public boolean hasArchiver(long store) {
+        Seen mark = seen.get(ARCHIVER + HexFormat.of().toHexDigits(store));
+        return mark != null && !isStale(mark);
+    }
+
+    /** Removes the marks that dead processes have left. */
+    public void removeStale() throws FsException {
+        for (Map.Entry<String, Seen> mark : seen.entrySet()) {
+            if (isStale(mark.getValue())) {
+                set(mark.getKey(), null);
+            }
+        }
+    }
+
+    /** @param offer null withdraws it */
+    public void write(@Nullable SpaceOffer offer) throws FsException {
+        set(SpaceOffer.NAME, offer == null ? null : offer.text());
+    }
+
+    /** Returns the mark for the {@link SpaceDemand} of the agent on a mount. */
+    public RenewedMark demandOf(String ident) {
+        return new RenewedMark(clock, value -> set(SpaceDemand.PREFIX + "agent." + ident, value));
+    }
+
+    /** Returns the mark for {@link #hasArchiver}. */
+    public RenewedMark archiverOf(long store) {
+        return new RenewedMark(clock, value -> set(ARCHIVER + HexFormat.of().toHexDigits(store), value));
+    }
+
+    private void set(String name, @Nullable String value) throws FsException {
+        indexes.change(List.of(new AttributeChange(Volume.ROOT, name, value)), VolumeIndexes.Failed.THROW);
+    }
+}

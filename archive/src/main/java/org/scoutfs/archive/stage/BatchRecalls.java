@@ -1,0 +1,78 @@
+package org.scoutfs.archive.stage;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import org.scoutfs.archive.movers.Batch;
+import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
+
+/** Stages a batch of requested files for the agent that serves the requests. That agent also ends them. */
+public final class BatchRecalls {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The batches take turns with the requests of users as if this user had made them. */
+    private static final int UID = -1;
+
+    private BatchRecalls() {}
+
+    /**
+     * Requested files, as their queue sees them.
+     *
+     * @param isAwaited whether a program waits for a file
+     */
+    record Items(Staging staging, LongPredicate isAwaited) implements SharedQueue.Items<OfflineFile> {
+        @Override
+        public Batch.Entry entry(OfflineFile file) {
+            return new Batch.Entry(file.ino(), 0);
+        }
+
+        @Override
+        public long bytes(OfflineFile file) {
+            return file.bytes();
+        }
+
+        @Override
+        public boolean isMovable(OfflineFile file) {
+            return !isAwaited.test(file.ino())
+                    && file.copies().stream()
+                            .anyMatch(copy -> !copy.store().layout().needsDrives());
+        }
+
+        /** No mover sees what the others are about to stage, so the room is counted here. */
+        @Override
+        public boolean admit(long bytes) throws FsException {
+            return staging.space.take(bytes, StageSpace.Claim.REQUEST);
+        }
+    }
+
+    /** Returns the files that it has staged. After a stop the queue goes on with those that it has got. */
+    public static Set<Long> run(Batch batch, RecallQueue queue, BooleanSupplier stop)
+            throws FsException, InterruptedException {
+        Staging staging = queue.staging();
+        List<OfflineFile> files = staging.files().facts(batch.inos(), (_, _) -> {}).stream()
+                .filter(file -> OfflineFile.isOffline(file)
+                        && !file.marks(IndexMark.Kind.STAGE).isEmpty())
+                .filter(file -> queue.takesRequest(file.ino(), false))
+                .map(staging::offline)
+                .toList();
+        Set<Long> staged = ConcurrentHashMap.newKeySet();
+        AtomicInteger left = new AtomicInteger(files.size());
+        queue.request(files, UID, (ino, _, result) -> {
+            if (result instanceof RecallResult.Staged) {
+                staged.add(ino);
+            }
+            left.decrementAndGet();
+        });
+        while (left.get() > 0 && !stop.getAsBoolean()) {
+            queue.poll();
+            queue.await(POLL_NANOS, () -> left.get() == 0);
+        }
+        return staged;
+    }
+}

@@ -1,0 +1,64 @@
+package org.scoutfs.archive.status;
+
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.review.ContentSums;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.SpaceDemand;
+import org.scoutfs.format.SpaceOffer;
+import org.scoutfs.format.VolumeLayout;
+
+/**
+ * What a volume says of its data device, on any host and without a store.
+ *
+ * @param usedBytes by files
+ * @param sums null until an agent has counted them, and on format version 1
+ * @param offer null unless an agent with watermarks has run
+ * @param waiting the mounts on which programs wait for space or did some seconds ago, by the first {@link #RID_DIGITS}
+ *     digits of their random ids
+ */
+public record DiskState(
+        long fsid,
+        long usedBytes,
+        @Nullable ContentSums sums,
+        @Nullable SpaceOffer offer,
+        SortedSet<String> waiting) {
+    /** The mark of an agent has only so many. */
+    public static final int RID_DIGITS = 6;
+
+    private static final Pattern DEMAND =
+            Pattern.compile(Pattern.quote(SpaceDemand.PREFIX) + ".*\\.(\\p{XDigit}{" + RID_DIGITS + "})\\p{XDigit}*");
+
+    /** @throws FsException EPERM unless the caller is root */
+    public static DiskState of(Volume volume) throws FsException {
+        Volume.Space space = volume.space();
+        long used =
+                Math.max(0, space.totalBytes() - space.freeBytes() - VolumeLayout.FIRST_DATA_BLKNO * VolumeFile.BLOCK);
+        SortedSet<String> waiting = new TreeSet<>();
+        VolumeIndexes indexes = volume.indexes();
+        if (indexes == null) {
+            return new DiskState(volume.fsid(), used, null, null, waiting);
+        }
+        Map<String, String> marks = indexes.rootMarks(SpaceOffer.FAMILY);
+        marks.forEach((name, text) -> {
+            Matcher mount = DEMAND.matcher(name);
+            SpaceDemand demand = SpaceDemand.parse(text);
+            if (mount.matches() && demand != null && demand.urgent()) {
+                waiting.add(mount.group(1));
+            }
+        });
+        return new DiskState(
+                volume.fsid(),
+                used,
+                ContentSums.read(volume, indexes),
+                SpaceOffer.parse(marks.get(SpaceOffer.NAME)),
+                waiting);
+    }
+}

@@ -1,0 +1,67 @@
+package org.scoutfs.archive.transfer;
+
+import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Work that runs in a slot on a thread of its own. The thread that has started it awaits and closes it. */
+public final class Transfer<T> implements AutoCloseable {
+    private final StoreLink.Slot slot;
+    private final FutureTask<T> task;
+    /** Counts the work and its owner. The last of them closes the slot. */
+    private final AtomicInteger users = new AtomicInteger(2);
+
+    private boolean closed;
+
+    Transfer(StoreLink.Slot slot, StoreLink.Work<T> work) {
+        this.slot = slot;
+        this.task = new FutureTask<>(() -> {
+            try {
+                return work.run(slot);
+            } finally {
+                slot.end();
+                leave();
+            }
+        });
+    }
+
+    void run() {
+        task.run();
+    }
+
+    public boolean isDone() {
+        return task.isDone();
+    }
+
+    /** Returns what the work has returned, or throws what it has thrown. */
+    public T await() throws IOException {
+        try {
+            return task.get();
+        } catch (InterruptedException e) {
+            throw StoreLink.interrupted();
+        } catch (ExecutionException e) {
+            switch (e.getCause()) {
+                case IOException io -> throw io;
+                case RuntimeException bug -> throw bug;
+                case Error error -> throw error;
+                case null, default -> throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    private void leave() {
+        if (users.decrementAndGet() == 0) {
+            slot.close();
+        }
+    }
+
+    /** It does not wait. Work that still runs keeps the memory until it ends, and its result is dropped. */
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            leave();
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package org.scoutfs.archive.verify;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.FsException;
+
+/** Verifies one copy of a present file at a time. A copy that cannot be read now is compared. One thread. */
+final class PresentCopies {
+    private static final long PART = ArchiveStore.PART_BYTES;
+
+    /** Zeros cost time that no budget counts. The checksums of the parts cover a copy with more of them. */
+    private static final long MAX_REHASHED_HOLE_BYTES = 4 * PART;
+
+    private final ArchiveStore store;
+    private final SoundCopies sound;
+    private final TableRenewal tables;
+    private final Set<Long> noted;
+    private final boolean restoreCold;
+    private long suspect;
+
+    /** @param noted the files that the store has notes of damage for */
+    PresentCopies(ArchiveStore store, SoundCopies sound, TableRenewal tables, Set<Long> noted, boolean restoreCold) {
+        this.store = store;
+        this.sound = sound;
+        this.tables = tables;
+        this.noted = noted;
+        this.restoreCold = restoreCold;
+    }
+
+    /** Returns how many of the compared copies are on suspect media. */
+    long suspect() {
+        return suspect;
+    }
+
+    /**
+     * @param record that names the place, if one does
+     * @param current whether that covers all that the file holds
+     * @param early what {@link #readEarly} has found a moment ago
+     * @return whether a note of damage is obsolete
+     */
+    boolean readOrCompare(
+            VolumeFile file, Place place, @Nullable ArchiveRecord record, boolean current, @Nullable Read early)
+            throws FsException, IOException {
+        String expected = record == null ? "" : record.sha256();
+        String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
+        String sum;
+        try {
+            sum = read(place, expected, current && (sound.addsSums() || given != null), early);
+        } catch (UnloadedException e) {
+            return compareWithIndexes(place);
+        } catch (ColdObjectException e) {
+            if (restoreCold) {
+                store.storage().orderRestore(e.name());
+                throw e;
+            }
+            store.inspect(place);
+            sound.compared(place);
+            return false;
+        }
+        if (record != null && current && !sum.isEmpty()) {
+            ArchiveRecord complete = record.withSums(sum, record.earlierSum());
+            sound.compareGivenSum(given, complete);
+            if (expected.isEmpty()) {
+                sound.addSum(complete);
+            }
+        }
+        return true;
+    }
+
+    /** A sound index does not outweigh a read that has failed. @return whether a note of damage is obsolete */
+    private boolean compareWithIndexes(Place place) throws IOException {
+        store.inspect(place);
+        if (isSuspect(place)) {
+            if (noted.contains(place.name().ino())) {
+                store.requireTrusted(place);
+            }
+            suspect++;
+        }
+        sound.compared(place);
+        return true;
+    }
+
+    boolean isSuspect(Place place) throws IOException {
+        try {
+            store.requireTrusted(place);
+            return false;
+        } catch (ObjectException e) {
+            return true;
+        }
+    }
+
+    /**
+     * A copy that was read and found sound.
+     *
+     * @param sha256 empty if it is not known
+     */
+    record Read(Place place, long size, long dataBytes, String sha256) {}
+
+    /**
+     * Reads a copy before its turn, if its record has a sum and nothing has to be renewed. It notes nothing. Any
+     * thread.
+     *
+     * @return nothing if it has to be read in its turn, which also says what is wrong
+     */
+    static Optional<Read> readEarly(ArchiveStore store, TableRenewal tables, CurrentCopy copy) {
+        try {
+            if (tables.isStale(copy.place())) {
+                return Optional.empty();
+            }
+            try (StoredObject object = store.open(copy.place())) {
+                return Optional.of(read(copy.place(), object, copy.record().sha256(), false, _ -> {}));
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * @param expected SHA-256; empty if none is known
+     * @param wantsSum although none is expected
+     * @return the SHA-256; empty if it is not known
+     */
+    private String read(Place place, String expected, boolean wantsSum, @Nullable Read early) throws IOException {
+        Read read = early;
+        if (read == null || !read.place.equals(place) || !read.sha256.equals(expected)) {
+            try (StoredObject object = store.open(place)) {
+                object.requireLoaded();
+                read = tables.read(place, object, () -> read(place, object, expected, wantsSum, sound::showProgress));
+            }
+        } else if (place.isInPack()) {
+            tables.readInPack(place);
+        }
+        sound.read(place, read.size, read.dataBytes);
+        return read.sha256;
+    }
+
+    private static Read read(Place place, StoredObject object, String expected, boolean wantsSum, LongConsumer progress)
+            throws IOException {
+        long stored = object.storedBytes();
+        long holes = object.size() - stored;
+        boolean summed = expected.isEmpty()
+                ? wantsSum && ContentsSum.isAffordable(object.size(), holes, false)
+                : holes <= Math.max(stored, MAX_REHASHED_HOLE_BYTES);
+        ContentsSum sum = new ContentsSum();
+        object.expect(object.endPart());
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
+            for (long part = object.nextStored(0); part < object.endPart(); part = object.nextStored(part + 1)) {
+                MemorySegment contents = object.readPart(part, buffer);
+                if (summed) {
+                    sum.addZeros(part * PART - sum.bytes());
+                    sum.add(contents);
+                }
+                progress.accept(part * PART + contents.byteSize());
+            }
+        }
+        if (summed) {
+            sum.addZeros(object.size() - sum.bytes());
+            if (!expected.isEmpty() && !expected.equals(sum.text())) {
+                throw new DamagedObjectException("object " + object.where() + " has the SHA-256 " + sum.text()
+                        + ", but the file's record says " + expected);
+            }
+        }
+        return new Read(place, object.size(), object.dataBytes(), summed ? sum.text() : expected);
+    }
+}

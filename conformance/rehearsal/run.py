@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""Rehearses the life of a site: users on three hosts work on a volume that holds more than its data device, while things go wrong.
+
+In the end the volume is restored from its stores, and every file is compared. Exits with 0 if there is no finding, else with 1.
+Needs root, loop devices, minio, mkfs.ext4 and rsync. Everything runs in namespaces of its own, below TMPDIR or /var/tmp.
+REHEARSAL_TIMEOUT has the seconds after which a program counts as hung, default 240.
+"""
+import argparse
+import collections
+import contextlib
+import functools
+import os
+import random
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from commands import SCOUTFS, failed, findings, run, say, spawn, together
+from faults import KINDS, Faults
+from hosts import Host, Volume
+from levels import Levels
+from model import Model
+from stores import Stores
+from upkeep import Upkeep
+from users import MIB, User, expect_names, read_with_cat
+
+# Shorter runs still warm up in their second half.
+LEVEL_SECONDS = 1800
+ALARMING = re.compile(r"defect|fence request|OutOfMemoryError|AssertionError|^Exception in thread")
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="conformance/rehearsal/run.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--seconds", type=float, default=300, help="how long the users work, or until each fault has come once; default 300")
+    parser.add_argument("--seed", type=int, default=random.getrandbits(32), help="decides contents, steps and faults, but not how they interleave")
+    parser.add_argument("--pace", type=float, default=12, metavar="MIB", help="all users together move at most so much in a second; default 12")
+    parser.add_argument("--users", type=int, default=2, choices=(1, 2), help="on each host; default 2")
+    parser.add_argument("--device", type=int, default=128, metavar="MIB", help="size of the data device; the files take three times as much; default 128")
+    parser.add_argument("--faults", nargs="*", choices=KINDS, default=list(KINDS), metavar="KIND", help="default: all of " + ", ".join(KINDS))
+    parser.add_argument("-o", default="", help="more mount options")
+    parser.add_argument("--inside", help=argparse.SUPPRESS)
+    return parser.parse_args()
+
+
+def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: Model) -> None:
+    def chance(name: str) -> random.Random:
+        return random.Random(f"{options.seed} {name}")
+
+    stop = threading.Event()
+    users = [User(name, host, model, chance(name), options.device * MIB) for host in hosts for name in (f"{host.name}-user{i}" for i in range(options.users))]
+    upkeep, levels = Upkeep(hosts, stores, users), Levels(hosts, users)
+    pause_seconds = min(45, options.seconds / 3)
+    judges_levels = options.seconds >= LEVEL_SECONDS
+    threads = [spawn(user.name, functools.partial(user.live, stop, options.pace * MIB / len(users))) for user in users]
+    threads += [spawn("prune", lambda: upkeep.repeat(upkeep.prune, upkeep.pruning, chance("prune"), pause_seconds, stop)),
+                spawn("verify", lambda: upkeep.repeat(upkeep.verify, upkeep.verifying, chance("verify"), 1.5 * pause_seconds, stop)),
+                spawn("levels", lambda: levels.watch(stop))]
+    faults = Faults(hosts, stores, upkeep, chance("faults"), options.seconds)
+    faults.cause(options.faults, spares=judges_levels)
+    stop.set()
+    # The last stage requests would wait for minutes, since no writers make the setting yield any more.
+    hosts[0].archive("settings", "--keep=0")
+    for thread in threads:
+        thread.join()
+    steps: collections.Counter[str] = sum((user.steps for user in users), collections.Counter())
+    waits = sum(levels.space_waits.values())
+    say(f"the users have moved {sum(moved for user in users for _, moved, _ in user.work) // MIB} MiB, and writes have waited for space {waits} times")
+    print("steps:", ", ".join(f"{name} {count}" for name, count in sorted(steps.items())))
+    say(f"{faults.killed_movers} agents were killed amid their batches")
+    if judges_levels and "kill_mover" in options.faults and not faults.killed_movers:
+        findings.append("no agent has had a batch of another host")
+    uneven = levels.report()
+    findings.extend(uneven if judges_levels else [])
+    if not waits:
+        findings.append("no write has waited for space: run for longer, or with a smaller --device")
+
+
+def compare_all(hosts: list[Host], model: Model) -> None:
+    def compare(host: Host) -> None:
+        expect_names(host.path, (folder.name for folder in model.folders))
+        for folder in model.folders[host.slot::len(hosts)]:
+            read_with_cat(host, folder)
+
+    together(compare, hosts)
+    say(f"all {sum(len(folder.files) for folder in model.folders)} files are equal, with {model.size() // MIB} MiB")
+
+
+def rehearse(options: argparse.Namespace) -> None:
+    chance, model = random.Random(options.seed), Model()
+    stores = Stores(packed=chance.random() < 0.5)
+    volume = Volume("host", options.device * MIB, options.o)
+    volume.make()
+    volume.mount()
+    first = volume.hosts[0]
+    first.archive("settings", "--high-water=85", "--low-water=75", "--settle=1s")
+    stores.directory.add(first)
+    stores.bucket.add(first)
+    together(Host.start_agent, volume.hosts)
+    say("the users begin")
+    work(options, volume.hosts, stores, model)
+
+    together(Host.stop_agent, volume.hosts)
+    together(Host.sync, volume.hosts)
+    first.archive("settings", "--unset=keep")
+    first.archive("run", "--once")
+    first.archive("verify", "--all")
+    volume.unmount_and_check()
+
+    place = chance.choice((stores.directory.place, stores.bucket.place))
+    say(f"the volume is restored from {place}")
+    restored = Volume("restored", options.device * MIB, options.o)
+    run(SCOUTFS, "archive", "restore", "-A", "--store", place, *restored.devices)
+    restored.mount()
+    together(Host.start_agent, restored.hosts)
+    compare_all(restored.hosts, model)
+    together(Host.stop_agent, restored.hosts)
+    restored.unmount_and_check()
+    for log in [*Path().glob("*-daemon.log"), *Path().glob("*-agent.log")]:
+        findings.extend(f"{log}: {line}" for line in log.read_text(errors="replace").splitlines() if ALARMING.search(line))
+
+
+def keep_evidence() -> None:
+    """Notes what is lost with the namespaces: the state of mounts and processes."""
+    script = """ps -eo pid,stat,etimes,times,wchan:24,args | sed 's/ -XX.* org.scoutfs/ /' | cut -c 1-250; cat /proc/loadavg; df -m host? directory?
+                cp -r /run/scoutfs run &
+                timeout -s KILL 10 "$0" status & timeout -s KILL 10 "$0" archive status -p host0; wait"""
+    with open("state.log", "wb") as log, contextlib.suppress(subprocess.TimeoutExpired):
+        subprocess.Popen(["sh", "-c", script, SCOUTFS], stdout=log, stderr=log).wait(15)
+
+
+def inside(options: argparse.Namespace) -> None:
+    os.chdir(options.inside)
+    run("ip", "link", "set", "lo", "up")
+    run("mount", "-t", "tmpfs", "tmpfs", "/run")
+    site = spawn("site", lambda: rehearse(options))
+    while site.is_alive() and not failed.wait(0.1):
+        pass
+    if findings:
+        print("\n".join("FINDING " + finding for finding in findings), flush=True)
+        keep_evidence()
+    sys.stdout.flush()
+    # Other threads may wait for ever after a finding.
+    os._exit(1 if findings else 0)
+
+
+def main() -> None:
+    options = parse()
+    if options.inside:
+        inside(options)
+    missing = [program for program in ("minio", "mkfs.ext4", "rsync", "ip") if not shutil.which(program)]
+    if os.geteuid() or missing:
+        sys.exit(f"the rehearsal needs {', '.join(missing)} on the PATH" if missing else "the rehearsal needs root: it mounts file systems")
+    print("seed", options.seed, flush=True)
+    top = tempfile.mkdtemp(prefix="rehearsal.", dir=os.environ.get("TMPDIR", "/var/tmp"))
+    # All processes and mounts end with this one. The shell is the first process in there, and reaps the daemons that have ended.
+    private = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", '"$@"; exit $?', "sh"]
+    if subprocess.run([*private, sys.executable, __file__, *sys.argv[1:], f"--seed={options.seed}", f"--inside={top}"], check=False).returncode:
+        sys.exit(f"the logs, devices and stores are in {top}; journal.log there has all commands")
+    shutil.rmtree(top)
+    print("rehearsal without a finding")
+
+
+main()

@@ -2,6 +2,7 @@
 """Measures the figures of docs/dev/benchmarks.md, and prints them as Markdown with commit, machine and spread. Progress goes to stderr.
 
 Needs root, an idle machine, an hour, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
+BENCH_ROUNDS has the rounds of the parts archive, far and movers, default 3.
 """
 
 import argparse
@@ -19,11 +20,21 @@ from pathlib import Path
 from ratios import Results, change, table
 
 ROOT = Path(__file__).resolve().parent.parent
-ARCHIVE_ROUNDS = 3
+ARCHIVE_ROUNDS = int(os.environ.get("BENCH_ROUNDS", 3))
 # Title, number of files, KiB of each.
 TREES = [("100,000 files of 4 KiB", 100_000, 4), ("8 files of 256 MiB", 8, 256 * 1024)]
 # Our step and that of restic, as recall.sh names them.
 STEPS = {"store": ("archive run --once", "restic backup"), "recall": ("archive stage DIR", "restic restore, to local disk")}
+# Title, number of files, MiB of each.
+FAR_TREES = [("one file of 512 MiB", 1, 512), ("200 files of 2 MiB", 200, 2)]
+# Our step and that of the peer, as far.sh names them.
+FAR_STEPS = {
+    "store": ("archive run --once", "rclone copy, to the bucket"),
+    "stage": ("archive stage DIR", "rclone copy, from the bucket"),
+    "a program reads": ("a program reads them in turn", "rclone copy, from the bucket"),
+    "release": ("archive release DIR", "archive run --once"),
+    "a bare client stores": ("a client that only transfers", "rclone copy, to the bucket"),
+}
 
 
 def run(*command: str, **environment: str) -> list[str]:
@@ -48,18 +59,38 @@ def tables(*command: str) -> None:
     print("\n" + "".join(lines[first:]), end="")
 
 
+def compare(title: str, steps: dict[str, tuple[str, str]], *command: str, **environment: str) -> list[list[str]]:
+    """Runs a script several times, and returns a row for each of our steps beside that of the peer."""
+    seconds: dict[str, list[float]] = {}
+    for _ in range(ARCHIVE_ROUNDS):
+        for line in run(*command, **environment):
+            if found := re.match(r"(.*?) +(\d+) ms ", line):
+                seconds.setdefault(found[1], []).append(int(found[2]) / 1000)
+    return [
+        [f"{step} {title}", *(f"{statistics.median(seconds[name]):.1f} s" for name in (ours, peer)), change(seconds[peer], seconds[ours])]
+        for step, (ours, peer) in steps.items()
+    ]
+
+
 def archive() -> None:
     rows = []
     for title, files, kib in TREES:
-        seconds: dict[str, list[float]] = {}
-        for _ in range(ARCHIVE_ROUNDS):
-            for line in run("bench/recall.sh", str(files), "restic", "stage", BENCH_KIB=str(kib)):
-                if found := re.match(r"(.*?) +(\d+) ms ", line):
-                    seconds.setdefault(found[1], []).append(int(found[2]) / 1000)
-        for step, (ours, peer) in STEPS.items():
-            medians = (f"{statistics.median(seconds[name]):.1f} s" for name in (ours, peer))
-            rows.append([f"{step} {title}", *medians, change(seconds[peer], seconds[ours])])
+        rows += compare(title, STEPS, "bench/recall.sh", str(files), "restic", "stage", BENCH_KIB=str(kib))
     table(["", "scoutfs", "restic", "Ratio of the rates"], rows)
+
+
+def far() -> None:
+    rows = []
+    for title, files, mib in FAR_TREES:
+        rows += compare(title, FAR_STEPS, "bench/far.sh", str(files), str(mib))
+        slower = {"store": FAR_STEPS["store"]}
+        rows += compare(f"{title}, at 10 MB/s", slower, "bench/far.sh", str(files), str(mib), BENCH_MEGABYTES="10")
+    table(["", "scoutfs", "Peer", "Ratio of the rates"], rows)
+
+
+def movers() -> None:
+    steps = {step: (f"{step}, all hosts", f"{step}, one host") for step in ("archive", "release", "stage")}
+    table(["", "Three hosts", "One host", "Ratio of the rates"], compare("512 MiB", steps, "bench/movers.sh"))
 
 
 def embedded() -> None:
@@ -75,6 +106,8 @@ def parts(before: list[str]) -> dict[str, Callable[[], None]]:
         "streams": lambda: tables("bench/streams.sh", *before),
         "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000", "--mib", "512", "--columns", "relay,scoutfs"),
         "archive": archive,
+        "far": far,
+        "movers": movers,
         "embedded": embedded,
         "locks": lambda: tables("bench/locks.sh", "12"),
         "secure": lambda: tables("bench/secure.sh", "--warm-up", "20", "--seconds", "20"),
@@ -103,9 +136,10 @@ def main() -> None:
             parser.error(f"'{name}' is none of: " + ", ".join(names))
     if os.geteuid() != 0:
         parser.error("this needs root: it mounts file systems")
-    for program in ["restic", os.environ.get("MINIO", "minio")] if "archive" in chosen else []:
-        if not shutil.which(program):
-            parser.error(f"the part archive needs {program}, which is not installed")
+    for name, peer in ("archive", "restic"), ("far", "rclone"), ("movers", "tc"):
+        for program in [peer, os.environ.get("MINIO", "minio")] if name in chosen else []:
+            if not shutil.which(program):
+                parser.error(f"the part {name} needs {program}, which is not installed")
     print(machine())
     for name in chosen:
         print(f"\n## {name}")

@@ -89,7 +89,7 @@ EOF
 "$scoutfs" copy - "$mnt/" < "$work/files.tar" > /dev/null
 quiet "$scoutfs" archive init "${store[@]}"
 sync
-measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once --catalog-interval 0
+measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once
 
 if wanted restic; then
     quiet restic init

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Archives many files of 4 KiB into an S3 server on the same machine, S3Proxy on files, and prints files per second, objects, and the agent's largest
-# memory, of which its heap may have 512 MiB. Needs root, FUSE, and what `mvn -pl app -am test-compile` leaves.
+# memory. Needs root, FUSE, and what `mvn -pl app -am test-compile` leaves.
 #
 #   bench/store.sh [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --catalog-interval 0
 #
@@ -22,7 +22,10 @@ work=$(mktemp -d "${BENCH_DIR:-${TMPDIR:-/tmp}}/scoutfs-store.XXXXXX")
 server=
 clean() {
     umount "$work/mnt" 2> /dev/null || true
-    [[ -z $server ]] || kill "$server"
+    if [[ -n $server ]]; then
+        kill "$server"
+        wait "$server" || true
+    fi
     rm -rf -- "$work"
 }
 trap clean EXIT
@@ -66,7 +69,7 @@ sync -f "$work/mnt"
 
 store=(-p "$work/mnt" --store s3://bench/files --endpoint "http://127.0.0.1:$((port + 1))")
 "$scoutfs" archive init "${store[@]}"
-SCOUTFS_JAVA_OPTS=-Xmx512m "$scoutfs" archive run "${store[@]}" --once "${@:2}" > "$work/run.log" 2>&1 &
+"$scoutfs" archive run "${store[@]}" --once "${@:2}" > "$work/run.log" 2>&1 &
 agent=$!
 until grep -q "this agent archives" "$work/run.log"; do
     kill -0 "$agent" || { cat "$work/run.log" >&2; exit 1; }

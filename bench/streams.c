@@ -3,9 +3,10 @@
  *
  *   streams device|ring MOUNTPOINT BYTES                  idle: answers reads with whatever is in its buffer, and drops writes
  *   streams device|ring MOUNTPOINT BYTES DISK             relay: one transfer with O_DIRECT to or from DISK for each request
+ *   streams zero-copy MOUNTPOINT BYTES DISK               the same over io_uring, where DISK fills and empties the caller's own pages
  *   streams device MOUNTPOINT BYTES FILE MICROSECONDS     slow disk: FILE, where each request takes at least so long; 32 at once
  *
- * Requests come over /dev/fuse (device) or over io_uring (ring). The settings are those of a scoutfs mount. Layouts are in
+ * Requests come over /dev/fuse (device) or over io_uring (the others). The settings are those of a scoutfs mount. Layouts are in
  * docs/dev/spec/fuse. Returns when it is mounted, and goes on in the background.
  */
 #define _GNU_SOURCE
@@ -33,7 +34,11 @@
 enum { PAGE = 4096, PAYLOAD = 1 << 20, HUGE_PAGE = 2 << 20, FILE_NODE = 2, DAY = 86400, NO_REPLY = -1000 };
 
 /* Newer than the headers of some distributions. */
-enum { PARALLEL_DIRECT_WRITES = 1 << 6, FLAGS2_OVER_IO_URING = 1 << 9, RING_REGISTER = 1, RING_COMMIT_AND_FETCH = 2, RING_ENTRIES = 16 };
+enum { PARALLEL_DIRECT_WRITES = 1 << 6, OPEN_ZERO_COPY = 1 << 8, FLAGS2_OVER_IO_URING = 1 << 9, FLAGS2_BUFFER_POOLS = 1 << 11 };
+enum { RING_REGISTER = 1, RING_COMMIT_AND_FETCH, RING_ADD_QUEUE, RING_ADD_POOL, QUEUE_ZERO_COPY = 1, ENTRY_ZERO_COPY = 1 };
+
+/* A completion carries the number of its entry, and TRANSFER if it comes from DISK. */
+enum { RING_ENTRIES = 16, TRANSFER = 1 << 8 };
 
 struct ring_header {
     union {
@@ -43,25 +48,40 @@ struct ring_header {
     };
     char arguments[128];
     uint64_t flags, commit_id;
-    uint32_t payload_bytes, padding[3];
+    uint32_t payload_bytes, pool_offset, padding[2];
 };
 
 struct ring_command {
     uint64_t flags, commit_id;
-    uint16_t queue;
+    uint16_t queue, padding[3];
+    union {
+        struct {
+            uint64_t address;
+            uint32_t bytes, reserved;
+        } pool;
+        uint16_t slot;
+    };
 };
 
-static int fuse, disk = -1;
+struct ring {
+    int fd;
+    struct io_uring_params p;
+    char *sq, *cq;
+    struct io_uring_sqe (*submissions)[2];
+    uint32_t offered, submitted, taken;
+};
+
+static int fuse, disk = -1, zero_copy;
 static uint64_t size;
 static char *slow_disk;
 static long latency_ns;
 
-/* In one huge page if possible, which the kernel copies from and to fastest. */
-static char *buffer(void) {
-    char *memory = aligned_alloc(HUGE_PAGE, HUGE_PAGE);
+/* In huge pages if possible, which the kernel copies from and to fastest. */
+static char *buffer(size_t bytes) {
+    char *memory = aligned_alloc(HUGE_PAGE, bytes);
     if (!memory)
         err(1, "memory for a request");
-    madvise(memory, HUGE_PAGE, MADV_HUGEPAGE);
+    madvise(memory, bytes, MADV_HUGEPAGE);
     return memory;
 }
 
@@ -73,6 +93,12 @@ static struct fuse_attr attributes(uint64_t node) {
 static int relay(int writes, char *data, uint64_t offset, int bytes) {
     off_t first = offset & -PAGE, end = (offset + bytes) & -PAGE;
     return disk < 0 || (writes ? pwrite(disk, data, end - first, first) : pread(disk, data, end - first, first)) >= 0 ? bytes : -errno;
+}
+
+/* Only these are sure to be aligned as DISK needs it: the kernel's pages, and what a program gives with O_DIRECT. */
+static uint32_t open_flags(uint32_t flags) {
+    return (flags & O_ACCMODE ? FOPEN_DIRECT_IO | PARALLEL_DIRECT_WRITES : 0) |
+           (zero_copy && (flags & O_DIRECT || !(flags & O_ACCMODE)) ? OPEN_ZERO_COPY : 0);
 }
 
 /* *data has the bytes of a WRITE, and then the body of the reply. Returns the length of that, or a negated errno. */
@@ -89,8 +115,7 @@ static int execute(const struct fuse_in_header *in, const void *arguments, char 
         *(struct fuse_attr_out *)*data = (struct fuse_attr_out){.attr_valid = DAY, .attr = attributes(in->nodeid)};
         return sizeof(struct fuse_attr_out);
     case FUSE_OPEN:
-        *(struct fuse_open_out *)*data = (struct fuse_open_out){
-            .open_flags = ((struct fuse_open_in *)arguments)->flags & O_ACCMODE ? FOPEN_DIRECT_IO | PARALLEL_DIRECT_WRITES : 0};
+        *(struct fuse_open_out *)*data = (struct fuse_open_out){.open_flags = open_flags(((struct fuse_open_in *)arguments)->flags)};
         return sizeof(struct fuse_open_out);
     case FUSE_READ:
     case FUSE_WRITE:
@@ -147,7 +172,7 @@ static struct fuse_in_header *receive(char *memory) {
 }
 
 static void *serve_device(void *unused) {
-    char *memory = buffer();
+    char *memory = buffer(HUGE_PAGE);
     for (;;) {
         struct fuse_in_header *in = receive(memory);
         char *data = memory + PAGE;
@@ -166,60 +191,119 @@ static void *map_ring(int ring, size_t bytes, off_t what) {
     return memory;
 }
 
-/* The queue of one processor. Entry n always uses submission n. */
+static struct ring make_ring(void) {
+    struct ring r = {.p.flags = IORING_SETUP_SQE128 | IORING_SETUP_COOP_TASKRUN};
+    if ((r.fd = syscall(SYS_io_uring_setup, RING_ENTRIES, &r.p)) < 0)
+        err(1, "io_uring_setup");
+    r.sq = map_ring(r.fd, r.p.sq_off.array + r.p.sq_entries * sizeof(uint32_t), IORING_OFF_SQ_RING);
+    r.cq = map_ring(r.fd, r.p.cq_off.cqes + r.p.cq_entries * sizeof(struct io_uring_cqe), IORING_OFF_CQ_RING);
+    r.submissions = map_ring(r.fd, r.p.sq_entries * sizeof *r.submissions, IORING_OFF_SQES);
+    for (uint32_t n = 0; n < r.p.sq_entries; n++)
+        ((uint32_t *)(r.sq + r.p.sq_off.array))[n] = n;
+    return r;
+}
+
+/* It goes to the kernel with the next complete(). */
+static struct io_uring_sqe *offer(struct ring *r, struct io_uring_sqe submission) {
+    return memcpy(r->submissions[r->offered++ % r->p.sq_entries], &submission, sizeof submission);
+}
+
+static struct io_uring_sqe *command(struct ring *r, int operation, int entry, struct ring_command arguments) {
+    struct io_uring_sqe *sqe = offer(r, (struct io_uring_sqe){.opcode = IORING_OP_URING_CMD, .fd = fuse, .cmd_op = operation, .user_data = entry});
+    memcpy((char *)sqe + 48, &arguments, sizeof arguments);
+    return sqe;
+}
+
+/* Returns the result of the next completion, and puts what it carries into *tag. */
+static int complete(struct ring *r, int *tag) {
+    __atomic_store_n((uint32_t *)(r->sq + r->p.sq_off.tail), r->offered, __ATOMIC_RELEASE);
+    do {
+        long submitted = syscall(SYS_io_uring_enter, r->fd, r->offered - r->submitted, 1, IORING_ENTER_GETEVENTS, NULL, 0);
+        if (submitted < 0 && errno != EINTR)
+            err(1, "io_uring_enter");
+        r->submitted += submitted < 0 ? 0 : submitted;
+    } while (__atomic_load_n((uint32_t *)(r->cq + r->p.cq_off.tail), __ATOMIC_ACQUIRE) == r->taken);
+    struct io_uring_cqe done = ((struct io_uring_cqe *)(r->cq + r->p.cq_off.cqes))[r->taken++ % r->p.cq_entries];
+    __atomic_store_n((uint32_t *)(r->cq + r->p.cq_off.head), r->taken, __ATOMIC_RELEASE);
+    if (done.res < 0 && !(done.user_data & TRANSFER))
+        errx(1, "FUSE over io_uring: %s", strerror(-done.res));
+    *tag = done.user_data;
+    return done.res;
+}
+
+/* Zero-copy needs a pool for all other payloads, and for each entry a slot among the ring's buffers. Returns the pool. */
+static char *add_zero_copy_queue(struct ring *r, int queue) {
+    struct io_uring_rsrc_register slots = {.nr = RING_ENTRIES, .flags = IORING_RSRC_REGISTER_SPARSE};
+    if (syscall(SYS_io_uring_register, r->fd, IORING_REGISTER_BUFFERS2, &slots, sizeof slots))
+        err(1, "io_uring_register");
+    char *pool = buffer(RING_ENTRIES * PAYLOAD);
+    int tag;
+    command(r, RING_ADD_QUEUE, 0, (struct ring_command){.flags = QUEUE_ZERO_COPY, .queue = queue});
+    complete(r, &tag);
+    command(r, RING_ADD_POOL, 0, (struct ring_command){.queue = queue, .pool = {(uintptr_t)pool, RING_ENTRIES * PAYLOAD}});
+    complete(r, &tag);
+    return pool;
+}
+
+/* Starts the transfer between DISK and the pages that the kernel has put into the slot of this entry. */
+static void transfer(struct ring *r, int entry, const struct ring_header *h) {
+    const struct fuse_read_in *range = (const void *)h->arguments;
+    offer(r, (struct io_uring_sqe){.opcode = h->in.opcode == FUSE_READ ? IORING_OP_READ_FIXED : IORING_OP_WRITE_FIXED,
+                                   .fd = disk,
+                                   .off = range->offset,
+                                   .len = range->size,
+                                   .buf_index = entry,
+                                   .user_data = entry | TRANSFER});
+}
+
+/* Returns what execute() would. */
+static int transferred(const struct ring_header *h, char *data, int bytes) {
+    if (h->in.opcode == FUSE_READ || bytes < 0)
+        return bytes;
+    *(struct fuse_write_out *)data = (struct fuse_write_out){.size = bytes};
+    return sizeof(struct fuse_write_out);
+}
+
+/* The queue of one processor. */
 static void *serve_ring(void *processor) {
     int queue = (intptr_t)processor;
     cpu_set_t own;
     CPU_ZERO(&own);
     CPU_SET(queue, &own);
     sched_setaffinity(0, sizeof own, &own);
-    struct io_uring_params p = {.flags = IORING_SETUP_SQE128 | IORING_SETUP_COOP_TASKRUN};
-    int ring = syscall(SYS_io_uring_setup, RING_ENTRIES, &p);
-    if (ring < 0)
-        err(1, "io_uring_setup");
-    char *sq = map_ring(ring, p.sq_off.array + p.sq_entries * sizeof(uint32_t), IORING_OFF_SQ_RING);
-    char *cq = map_ring(ring, p.cq_off.cqes + p.cq_entries * sizeof(struct io_uring_cqe), IORING_OFF_CQ_RING);
-    struct io_uring_sqe(*submissions)[2] = map_ring(ring, p.sq_entries * sizeof *submissions, IORING_OFF_SQES);
-    uint32_t *order = (uint32_t *)(sq + p.sq_off.array), offered = 0, taken = 0, unsubmitted = RING_ENTRIES;
+    struct ring r = make_ring();
+    char *pool = zero_copy ? add_zero_copy_queue(&r, queue) : NULL;
     struct ring_header headers[RING_ENTRIES];
     struct iovec memories[RING_ENTRIES][2];
     for (int n = 0; n < RING_ENTRIES; n++) {
         memories[n][0] = (struct iovec){&headers[n], sizeof headers[n]};
-        memories[n][1] = (struct iovec){buffer(), PAYLOAD};
-        submissions[n][0] = (struct io_uring_sqe){
-            .opcode = IORING_OP_URING_CMD, .fd = fuse, .cmd_op = RING_REGISTER, .addr = (uintptr_t)memories[n], .len = 2, .user_data = n};
-        memcpy((char *)submissions[n] + 48, &(struct ring_command){.queue = queue}, sizeof(struct ring_command));
-        order[offered++] = n;
+        memories[n][1] = pool ? (struct iovec){0} : (struct iovec){buffer(HUGE_PAGE), PAYLOAD};
+        struct io_uring_sqe *sqe = command(&r, RING_REGISTER, n, (struct ring_command){.queue = queue, .slot = pool ? n : 0});
+        sqe->addr = (uintptr_t)memories[n];
+        sqe->len = 2;
     }
     for (;;) {
-        __atomic_store_n((uint32_t *)(sq + p.sq_off.tail), offered, __ATOMIC_RELEASE);
-        do {
-            long submitted = syscall(SYS_io_uring_enter, ring, unsubmitted, 1, IORING_ENTER_GETEVENTS, NULL, 0);
-            if (submitted < 0 && errno != EINTR)
-                err(1, "io_uring_enter");
-            unsubmitted -= submitted < 0 ? 0 : submitted;
-        } while (__atomic_load_n((uint32_t *)(cq + p.cq_off.tail), __ATOMIC_ACQUIRE) == taken);
-        struct io_uring_cqe done = ((struct io_uring_cqe *)(cq + p.cq_off.cqes))[taken++ % p.cq_entries];
-        __atomic_store_n((uint32_t *)(cq + p.cq_off.head), taken, __ATOMIC_RELEASE);
-        if (done.res < 0)
-            errx(1, "FUSE over io_uring: %s", strerror(-done.res));
-        int n = done.user_data;
-        char *data = memories[n][1].iov_base;
-        headers[n].out = header(headers[n].in.unique, execute(&headers[n].in, headers[n].arguments, &data));
-        headers[n].payload_bytes = headers[n].out.len - sizeof headers[n].out;
-        submissions[n][0].cmd_op = RING_COMMIT_AND_FETCH;
-        memcpy((char *)submissions[n] + 48, &(struct ring_command){.commit_id = headers[n].commit_id, .queue = queue},
-               sizeof(struct ring_command));
-        order[offered++ % p.sq_entries] = n;
-        unsubmitted++;
+        int tag, result = complete(&r, &tag), n = tag & ~TRANSFER;
+        struct ring_header *h = &headers[n];
+        if (h->flags & ENTRY_ZERO_COPY && !(tag & TRANSFER)) {
+            transfer(&r, n, h);
+            continue;
+        }
+        char *data = pool ? pool + h->pool_offset : memories[n][1].iov_base;
+        h->out = header(h->in.unique, tag & TRANSFER ? transferred(h, data, result) : execute(&h->in, h->arguments, &data));
+        h->payload_bytes = h->out.len - sizeof h->out;
+        command(&r, RING_COMMIT_AND_FETCH, n, (struct ring_command){.commit_id = h->commit_id, .queue = queue});
     }
+    return NULL;
 }
 
 static void negotiate(int ring) {
-    struct fuse_in_header *in = receive(buffer());
+    struct fuse_in_header *in = receive(buffer(HUGE_PAGE));
     struct fuse_init_in *init = (struct fuse_init_in *)(in + 1);
     if (ring && !(init->flags & FUSE_INIT_EXT && init->flags2 & FLAGS2_OVER_IO_URING))
         errx(1, "the kernel does not offer FUSE over io_uring");
+    if (zero_copy && !(init->flags2 & FLAGS2_BUFFER_POOLS))
+        errx(1, "the kernel does not offer zero-copy, which came with Linux 7.3");
     struct fuse_init_out out = {
         .major = FUSE_KERNEL_VERSION,
         .minor = FUSE_KERNEL_MINOR_VERSION,
@@ -242,9 +326,10 @@ static void start(void *(*serve)(void *), int threads) {
 }
 
 int main(int argc, char **argv) {
-    int ring = argc > 1 && !strcmp(argv[1], "ring");
-    if (argc < 4 || argc > 6 - ring || (!ring && strcmp(argv[1], "device")))
-        errx(2, "usage: streams device|ring MOUNTPOINT BYTES [DISK | FILE MICROSECONDS]");
+    zero_copy = argc > 1 && !strcmp(argv[1], "zero-copy");
+    int ring = zero_copy || (argc > 1 && !strcmp(argv[1], "ring"));
+    if (argc < 4 + zero_copy || argc > 6 - ring || (!ring && strcmp(argv[1], "device")))
+        errx(2, "usage: streams device|ring|zero-copy MOUNTPOINT BYTES [DISK | FILE MICROSECONDS]");
     size = strtoull(argv[3], NULL, 10);
     if (argc == 5 && (disk = open(argv[4], O_RDWR | O_DIRECT)) < 0)
         err(1, "%s", argv[4]);

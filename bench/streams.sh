@@ -9,9 +9,10 @@
 #   --latency-us N    each transfer of a device takes at least so many microseconds
 #   --before SCOUTFS  also a mount of another build, by the path of its command
 #   --rows LIST       some of: write,write-direct,append,append-direct,read,read-4,read-direct
-#   --columns LIST    some of: passthrough,idle,relay,scoutfs
+#   --columns LIST    some of: passthrough,idle,relay,zero-copy,scoutfs
 #
-# idle is a FUSE server that does nothing, and relay one that hands each request to a device: see streams.c.
+# idle is a FUSE server that does nothing, and relay one that hands each request to a device. zero-copy is that relay without the
+# kernel's copy, from Linux 7.3 on. See streams.c.
 #
 #   BENCH_NICE        niceness of the daemons' sessions, as in run.sh
 #
@@ -27,7 +28,7 @@ refuse() {
     exit 2
 }
 
-mib=1024 rounds=7 latency=0 before='' columns=passthrough,idle,relay,scoutfs
+mib=1024 rounds=7 latency=0 before='' columns=passthrough,idle,relay,zero-copy,scoutfs
 rows=write,write-direct,append,append-direct,read,read-4,read-direct
 all_rows=$rows all_columns=$columns arguments=("$@")
 while (($#)); do
@@ -106,13 +107,13 @@ passthrough() {
     contenders+=("passthrough=$work/passthrough:$work/below")
 }
 
-# The server of streams.c as column $1, once for each transport; then its further arguments.
+# The server of streams.c as column $1, once for each transport in $2; then its further arguments.
 bare() {
     local transport place
-    for transport in device ring; do
+    for transport in $2; do
         place=$work/$1-$transport
         mkdir "$place"
-        if "$work/streams" $transport "$place" $((mib << 20)) "${@:2}"; then
+        if "$work/streams" "$transport" "$place" $((mib << 20)) "${@:3}"; then
             read_ahead "$place"
             contenders+=("$1/$transport=$place")
         fi
@@ -139,11 +140,10 @@ contenders+=("ext4=$work/ext4")
 if wanted scoutfs; then volume scoutfs "$scoutfs" 42000; fi
 if [[ -n $before ]]; then volume before "$before" 42001; fi
 if wanted passthrough; then passthrough; fi
-if wanted idle; then bare idle; fi
-if wanted relay; then
-    device relay "$mib"
-    bare relay "${devices[relay]}"
-fi
+if wanted idle; then bare idle 'device ring'; fi
+if wanted relay || wanted zero-copy; then device relay "$mib"; fi
+if wanted relay; then bare relay 'device ring' "${devices[relay]}"; fi
+if wanted zero-copy; then bare zero-copy zero-copy "${devices[relay]}"; fi
 if [[ -n ${BENCH_NICE:-} ]]; then
     for pid in $(pgrep -x 'java|passthrough_ll'); do
         [[ ! -w /proc/$pid/autogroup ]] || echo "$BENCH_NICE" > "/proc/$pid/autogroup"

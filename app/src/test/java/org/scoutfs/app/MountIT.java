@@ -9,12 +9,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.mount.Unmount;
+import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.testing.Needs;
 
 /** The command against a real kernel: mount and what is seen of it, unmount, mistakes. */
@@ -150,6 +154,25 @@ class MountIT {
         assertThat(mnt.resolve("file")).doesNotExist();
         assertThat(mount().exitCode()).isZero();
         assertThat(mnt.resolve("file")).hasContent("before the signal");
+    }
+
+    @Test
+    void unmountWaitsForACommandThatOnlyPollsTheMount() throws Exception {
+        assertThat(mount().exitCode()).isZero();
+        Process status = new ProcessBuilder(
+                        "sh", "-c", "exec 3<mnt; echo; read -r line", Main.class.getName(), "status")
+                .directory(dir.toFile())
+                .start();
+        assertThat(status.getInputStream().read()).isEqualTo('\n');
+        List<String> notices = new ArrayList<>();
+
+        Unmount.unmount(mnt, Unmount.How.CLEAN, 60, notice -> {
+            notices.add(notice);
+            status.destroy();
+        });
+
+        assertThat(notices).first().isEqualTo("waiting for process " + status.pid() + ", which polls the mount");
+        assertThat(LocalMounts.at(mnt)).isNull();
     }
 
     @Test

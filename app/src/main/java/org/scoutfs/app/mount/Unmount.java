@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -32,6 +33,12 @@ public final class Unmount {
 
     /** How long what is waited for may be nobody's business. */
     private static final long TIMEOUT_SECONDS = 2;
+
+    /** The commands that only ask a mount about itself, and have it open for a moment. */
+    private static final Set<String> OBSERVERS = Set.of("status", "metrics", "top", "support");
+
+    private static final long OBSERVER_SECONDS = 15;
+    private static final long OBSERVER_POLL_MS = 200;
 
     /** What to do with a mount that is in use: take its name away and not wait, or end it, whatever is lost. */
     public record How(boolean lazy, boolean force) {
@@ -84,7 +91,7 @@ public final class Unmount {
         }
         FuseConnection connection = FuseConnection.of(entry);
         DaemonEnd end = new DaemonEnd(MountOwner.of(entry), name(), connection, notice);
-        run(command(), end, connection);
+        runPastObservers(end, connection);
         // The daemon goes on to serve the other places.
         if (!isMountedElsewhere(connection)) {
             await(end);
@@ -140,9 +147,34 @@ public final class Unmount {
         return List.of("umount", how.force() ? "-ifl" : detach ? "-il" : "-i", name());
     }
 
-    /** With a block device umount(8) waits for the daemon. */
-    private void run(List<String> command, DaemonEnd end, FuseConnection connection)
-            throws FsException, InterruptedException {
+    /** Monitoring that polls the mount at this moment must not make the unmount fail. */
+    private void runPastObservers(DaemonEnd end, FuseConnection connection) throws FsException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OBSERVER_SECONDS);
+        int unexplained = 0;
+        for (boolean reported = false; !run(command(), end); Thread.sleep(OBSERVER_POLL_MS)) {
+            List<MountUsers.User> users = MountUsers.of(connection).stream()
+                    .filter(user -> user.use() != MountUsers.Use.HAS_IT_MOUNTED)
+                    .toList();
+            // Without any user, one may have left just now.
+            boolean waits = users.isEmpty() ? ++unexplained < 3 : users.stream().allMatch(Unmount::isObserver);
+            if (!waits || System.nanoTime() - deadline > 0) {
+                throw new FsException(Errno.EBUSY, busy(users));
+            }
+            if (!reported && !users.isEmpty()) {
+                notice.accept("waiting for process " + users.getFirst().pid() + ", which polls the mount");
+                reported = true;
+            }
+        }
+    }
+
+    private static boolean isObserver(MountUsers.User user) {
+        return LocalMounts.command(ProcessText.commandLine(user.pid())).stream()
+                .limit(1)
+                .anyMatch(OBSERVERS::contains);
+    }
+
+    /** Returns false if the mount is in use. With a block device umount(8) waits for the daemon. */
+    private boolean run(List<String> command, DaemonEnd end) throws FsException, InterruptedException {
         try {
             ProcessBuilder builder = new ProcessBuilder(ProcessText.command(command)).redirectErrorStream(true);
             builder.environment().put("LC_ALL", "C");
@@ -153,7 +185,7 @@ public final class Unmount {
                 if (System.nanoTime() - deadline > 0) {
                     process.destroy();
                     if (how.force()) {
-                        return;
+                        return true;
                     }
                     throw end.late(timeoutSeconds);
                 }
@@ -162,11 +194,12 @@ public final class Unmount {
             if (process.exitValue() != 0) {
                 String text =
                         NameText.decode(process.getInputStream().readAllBytes()).strip();
-                boolean busy = text.contains("busy");
-                throw new FsException(
-                        busy ? Errno.EBUSY : Errno.EPERM,
-                        busy ? busy(connection) : refused(command, text.replace('\n', ' ')));
+                if (text.contains("busy")) {
+                    return false;
+                }
+                throw new FsException(Errno.EPERM, refused(command, text.replace('\n', ' ')));
             }
+            return true;
         } catch (IOException e) {
             throw new FsException(Errno.ENOENT, "cannot run " + command.getFirst() + ": " + e.getMessage(), e);
         }
@@ -178,10 +211,7 @@ public final class Unmount {
                 : text + "; run the command as root, or as the user who mounted it";
     }
 
-    private String busy(FuseConnection connection) {
-        List<MountUsers.User> users = MountUsers.of(connection).stream()
-                .filter(user -> user.use() != MountUsers.Use.HAS_IT_MOUNTED)
-                .toList();
+    private String busy(List<MountUsers.User> users) {
         String agent = advice(users);
         return "'" + name() + "' is in use"
                 + (users.isEmpty()

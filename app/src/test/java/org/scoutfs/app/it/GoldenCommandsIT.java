@@ -217,6 +217,7 @@ class GoldenCommandsIT {
         words.put("archive settings", List.of("-p", at("/")));
         words.put("archive status", List.of("-p", at("/"), "--store", store));
         words.put("archive store list", List.of("-p", at("/")));
+        words.put("archive store set", List.of("-p", at("/"), "disk"));
         words.put("counters", List.of(controlDirectory()));
         words.put("data-waiting", List.of("-I", "0", "-B", "0", "-p", at("/")));
         words.put("df", List.of("-p", at("/")));

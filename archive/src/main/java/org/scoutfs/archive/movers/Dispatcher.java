@@ -14,6 +14,7 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
@@ -152,6 +153,9 @@ final class Dispatcher<T> {
         } catch (FsException e) {
             // The job meets the same failure if it concerns more than the marks. The movers remove what is left.
             movers.values().forEach(MoverState::rest);
+            if (!given.isEmpty() && !context.isStopped() && context.volume().isAlive()) {
+                context.log().info("this host takes its batches back from the other hosts: " + Failures.line(e));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -16,6 +16,7 @@ import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.format.IndexMark;
 
 /** Runs one seed in which all hosts move data (docs/dev/simulation.md#with-movers). */
 final class MoverSimulation {
@@ -170,8 +171,11 @@ final class MoverSimulation {
                 life.advance(world.random.nextLong(SECONDS.toNanos(10)));
                 store.fault = Fault.NONE;
                 if (job.equals("release")) {
-                    // A request fails if a copy cannot be read, and its user repeats it.
-                    life.advance(SECONDS.toNanos(5));
+                    // A request fails if a copy cannot be read, and its user repeats it then.
+                    site.await(
+                            "answered",
+                            deadline(),
+                            file -> file.marks(IndexMark.Kind.RELEASE).isEmpty());
                     site.request(BulkOrder.REQUEST_RELEASE);
                 }
             }
@@ -228,13 +232,7 @@ final class MoverSimulation {
         }
         // The index has to show all files.
         life.advance(SECONDS.toNanos(11));
-        // A mover that has lost its batch may have stored such a file once more.
-        damaged.clear();
-        for (FileFacts file : site.facts()) {
-            if (store.read(ArchiveRecord.of(file, store.direct())) == null) {
-                damaged.add(file);
-            }
-        }
+        int made = damaged.size();
         world.batches.given.clear();
         long[] found = {-1};
         long deadline = deadline();
@@ -243,8 +241,18 @@ final class MoverSimulation {
         world.require(
                 life.advanceUntil(deadline - world.nanos.getAsLong(), command::isEnded), "verify does not end in time");
         boolean storeFailed = !command.faultyStores.isEmpty();
+        // A mover that has lost its batch may have stored such a file once more. Its damaged copy then counts only if a
+        // state names it.
+        damaged.clear();
+        for (FileFacts file : site.facts()) {
+            if (store.read(ArchiveRecord.of(file, store.direct())) == null) {
+                damaged.add(file);
+            }
+        }
         world.require(
-                found[0] == damaged.size() || faulty && found[0] < 0 || storeFailed && found[0] > damaged.size(),
+                found[0] >= damaged.size() && found[0] <= made
+                        || faulty && found[0] < 0
+                        || storeFailed && found[0] > damaged.size(),
                 "verify finds %d of %d damaged copies",
                 found[0],
                 damaged.size());

@@ -82,14 +82,14 @@ public final class StoreOptions {
 
     /**
      * Returns the places of the named stores, as other hosts can open them. A name, or a bucket without options, means
-     * what the volume knows.
+     * what the volume knows. A directory of that name in the working directory counts only if it holds a store.
      */
     List<String> places(ArchiveSettings settings) {
         List<String> places = new ArrayList<>();
         for (String store : stores) {
             boolean bare = Storages.isRemote(store)
                     ? !store.contains("?") && buckets.given().isEmpty()
-                    : isName(store);
+                    : KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
             KnownStore known = bare ? settings.called(store) : null;
             try {
                 places.add(known == null ? Storages.fullPlace(store, buckets) : known.place());

@@ -18,6 +18,7 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -35,6 +36,17 @@ class StoreOptionsTest {
     private static final class Options {
         @Mixin
         private StoreOptions stores;
+    }
+
+    @Test
+    void aDirectoryWithoutAStoreDoesNotHideTheStoreOfThatName() {
+        assertThat(Path.of("src")).isDirectory();
+        ArchiveSettings settings =
+                ArchiveSettings.NONE.with(new KnownStore(2, "src", "/mnt/cold", KnownStore.State.ACTIVE, false, 0, 0));
+
+        StoreOptions names = CommandLine.populateCommand(new Options(), "-s", "src").stores;
+
+        assertThat(names.places(settings)).containsExactly("/mnt/cold");
     }
 
     @Test

@@ -91,6 +91,11 @@ public final class Storages {
         return isRemote(store) || Files.isDirectory(NameText.path(store));
     }
 
+    /** Whether a directory has the mark of a store. */
+    public static boolean holdsStore(String directory) {
+        return Files.exists(NameText.path(directory).resolve(StoreMark.NAME));
+    }
+
     /** Whether the directory of a store is closed to this user. */
     public static boolean isForbidden(String store) {
         return !isRemote(store) && hasPlace(store) && !Files.isExecutable(NameText.path(store));

@@ -26,7 +26,7 @@ class AppFloorsTest {
     /** From the lowest floor up. */
     private static final List<String> FLOORS = List.of(
             "tape.scsi",
-            "tape.device",
+            "tape.device tape.sim",
             "tape.cartridge",
             "tape.library tape.selftest",
             "cli.value cli.system archive.transfer",

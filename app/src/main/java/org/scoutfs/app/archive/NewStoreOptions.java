@@ -94,7 +94,7 @@ final class NewStoreOptions {
         boolean packs = packed || Storages.isRemote(contents == null ? place : contents);
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
         try (ObjectStorage control = open(place, options, volume, host)) {
-            TapeSettings settings = tapeSettings(volume);
+            TapeSettings settings = tapeSettings(volume, host);
             if (settings != null) {
                 made.create(control, settings);
             } else if (contents == null) {
@@ -121,14 +121,14 @@ final class NewStoreOptions {
         }
     }
 
-    private @Nullable TapeSettings tapeSettings(Volume volume) throws FsException, IOException {
+    private @Nullable TapeSettings tapeSettings(Volume volume, Host host) throws FsException, IOException {
         Attachment attachment = attachment();
         if (attachment != null && volume.indexes() == null) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
                     "a tape store needs format version 2: unmount, and run 'scoutfs change-format-version'");
         }
-        return attachment == null ? null : attachment.settings(TapeAccess.ofHost());
+        return attachment == null ? null : attachment.settings(TapeAccess.ofHost(), host);
     }
 
     private static ObjectStorage open(String place, StorageOptions options, Volume volume, Host host)

@@ -9,10 +9,12 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.RebuildJob;
 import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
@@ -31,6 +33,14 @@ public final class RebuildOptions {
                     + " stores in the library, in the order of their ids.")
     private List<String> ids = List.of();
 
+    @Option(
+            names = "--last",
+            paramLabel = "BARCODE",
+            split = ",",
+            description = "Read only these cartridges, which each store has written last, and those that may have been"
+                    + " written since. The others are read when their files are needed. Default: read all.")
+    private List<String> last = List.of();
+
     static final class Id implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
@@ -42,12 +52,24 @@ public final class RebuildOptions {
     }
 
     boolean isEmpty() {
-        return ids.isEmpty();
+        return ids.isEmpty() && last.isEmpty();
     }
 
-    /** @param device null for the only library of this host */
-    public void rebuild(CommandLine command, StoreOptions stores, @Nullable String device, Host host)
+    /**
+     * @param device null for the only library of this host
+     * @param again as for {@link Scope}
+     */
+    public void rebuild(CommandLine command, StoreOptions stores, @Nullable String device, boolean again, Host host)
             throws FsException, IOException, InterruptedException {
+        if (again && !last.isEmpty()) {
+            throw new ParameterException(command, "--all and --last exclude each other");
+        }
+        for (String barcode : last) {
+            if (!Barcodes.problem(barcode).isEmpty()) {
+                throw new ParameterException(command, Barcodes.problem(barcode));
+            }
+        }
+        Scope scope = new Scope(last, again);
         if (!ids.isEmpty() && ids.size() != stores.names().size()) {
             throw new ParameterException(command, "give one --id for each --store");
         }
@@ -68,11 +90,11 @@ public final class RebuildOptions {
                         .requireAll()
                         .all()) {
                     try (store) {
-                        terminal.run(host, List.of(store), null, RebuildJob.KIND, List.of());
+                        terminal.run(host, List.of(store), null, RebuildJob.KIND, scope.words());
                     }
                 }
             } else {
-                FromTape.rebuild(storages, ids, device, TapeAccess.ofHost(), host, new Shown(terminal));
+                FromTape.rebuild(storages, ids, scope, device, TapeAccess.ofHost(), host, new Shown(terminal));
             }
         } finally {
             terminal.progress("");

@@ -203,7 +203,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (fromTape == null ? !rebuild.isEmpty() : json) {
             throw new ParameterException(
                     spec.commandLine(),
-                    fromTape == null ? "--id needs --from-tape" : "--json and --from-tape exclude each other");
+                    fromTape == null
+                            ? "--id and --last need --from-tape"
+                            : "--json and --from-tape exclude each other");
         }
         LogSetup.onlyProblems();
         if (one) {
@@ -236,6 +238,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                         spec.commandLine(),
                         stores.named(),
                         fromTape.equals(NewStoreOptions.ONLY_DEVICE) ? null : fromTape,
+                        false,
                         host);
             }
             if (into != null) {

@@ -52,7 +52,7 @@ public final class StoresOrVolume {
     }
 
     /** Lets the volume of a path count if the user names nothing, and if there is one. */
-    void assumeVolume(String path) {
+    public void assumeVolume(String path) {
         try (Volume _ = new MountedVolume(path)) {
             usualVolume = path;
         } catch (FsException e) {

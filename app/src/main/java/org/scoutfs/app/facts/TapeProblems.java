@@ -79,7 +79,7 @@ public final class TapeProblems {
             found.add(Alert.CARTRIDGE_LOST.problem(
                     where,
                     named(unseen),
-                    "missing since the store was rebuilt",
+                    "not read since the store was rebuilt",
                     "insert it and run 'scoutfs tape rebuild'; if it is gone, 'scoutfs tape lose' and 'repack'"));
         }
         return found;

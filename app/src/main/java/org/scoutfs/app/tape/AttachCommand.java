@@ -13,6 +13,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs tape attach}. */
@@ -20,8 +21,9 @@ import picocli.CommandLine.Parameters;
         name = "attach",
         description = {
             "Make a store use the library of this host, or change when it writes.%n",
-            "Run it after moving the drives or replacing the library. With --batch or --wait and no DEVICE it changes"
-                    + " only these, from any host. Agents read the settings when they start.%n"
+            "Run it after moving the drives or replacing the library. It ends the reservations that the former host"
+                    + " has of the drives. With --batch or --wait and no DEVICE it changes only these, from any host."
+                    + " Agents read the settings when they start.%n"
         },
         footer = {"", "Example:", "  scoutfs tape attach --store /srv/warm /dev/sg4"})
 final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
@@ -30,6 +32,11 @@ final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
 
     @Mixin
     private BatchOptions batches = new BatchOptions();
+
+    @Option(
+            names = "--drives-only",
+            description = "Only end the reservations, as before a restore from tape, when there is no store yet.")
+    private boolean drivesOnly;
 
     @Parameters(
             paramLabel = "DEVICE",
@@ -40,9 +47,14 @@ final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
     @Override
     public Integer call() throws FsException, IOException {
         Attachment attachment = batches.with(device);
-        try (Host host = Host.system();
-                ArchiveStore opened = store.openTape(host)) {
-            attachment.attach(opened, TapeAccess.ofHost()).forEach(out()::println);
+        try (Host host = Host.system()) {
+            if (drivesOnly) {
+                out().println("this host can use the drives of " + attachment.takeOver(TapeAccess.ofHost(), host));
+                return 0;
+            }
+            try (ArchiveStore opened = store.openTape(host)) {
+                attachment.attach(opened, TapeAccess.ofHost(), host).forEach(out()::println);
+            }
         }
         return 0;
     }

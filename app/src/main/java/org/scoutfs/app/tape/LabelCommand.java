@@ -1,6 +1,7 @@
 package org.scoutfs.app.tape;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import picocli.CommandLine.Command;
@@ -12,8 +13,8 @@ import picocli.CommandLine.Parameters;
         name = "label",
         description = {
             "Give blank cartridges to a store.%n",
-            "A cartridge with any data is refused unchanged. Without a robot, insert a cartridge and give it a"
-                    + " barcode. The first load of an LTO-9 cartridge can take two hours.%n",
+            "Without --force, a cartridge with any data is refused unchanged. Without a robot, insert a cartridge and"
+                    + " give it a barcode. The first load of an LTO-9 cartridge can take two hours.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape label --store /srv/warm --blank 10"})
@@ -23,6 +24,20 @@ final class LabelCommand extends JobCommand {
 
     @Option(names = "--blank", paramLabel = "N", description = "Take the next N cartridges that prove blank.")
     private @Nullable Integer blank;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Erase the named cartridges if they have foreign data or partitions, or are retired. That data is"
+                            + " lost.")
+    private boolean force;
+
+    @Option(
+            names = "--of-store",
+            paramLabel = "ID",
+            description = "With --force: also erase cartridges of the ScoutFS store with this id. Its files on them are"
+                    + " lost.")
+    private String ofStore = "";
 
     @Override
     String kind() {
@@ -36,6 +51,13 @@ final class LabelCommand extends JobCommand {
         }
         if (blank != null && blank < 1) {
             throw mistake("--blank must be above 0");
+        }
+        if (force ? blank != null : !ofStore.isEmpty()) {
+            throw mistake(force ? "--force needs the barcodes of the cartridges to erase" : "--of-store needs --force");
+        }
+        if (force) {
+            return Stream.concat(Stream.of(LabelJob.FORCE + ofStore), barcodes(barcodes).stream())
+                    .toList();
         }
         return blank == null ? barcodes(barcodes) : List.of(LabelJob.BLANK, blank.toString());
     }

@@ -10,6 +10,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs tape rebuild}. */
@@ -17,15 +18,15 @@ import picocli.CommandLine.Parameters;
         name = "rebuild",
         description = {
             "Make the lost warm place of a tape store anew from its cartridges.%n",
-            "Name an empty directory or bucket for each store. All cartridges in the library are read to their end, and"
-                    + " none is written. Run it again after an interruption, and to add cartridges from a shelf or one"
-                    + " by one in a single drive. Until a restore or an agent has used the store, these may bring a"
-                    + " newer state.%n"
+            "Name an empty directory or bucket for each store. Without --last, all cartridges in the library are read"
+                + " to their end. None is written. Run it again after an interruption, and to add cartridges from a"
+                + " shelf or one by one in a single drive. Until a restore or an agent has used the store, these may"
+                + " bring a newer state.%n"
         },
         footer = {
             "",
             "Examples:",
-            "  scoutfs tape rebuild --store /srv/warm",
+            "  scoutfs tape rebuild --store /srv/warm --last A00017L9",
             "  scoutfs tape rebuild --store /srv/first --store /srv/second /dev/sg4"
         })
 final class RebuildCommand extends CommandWithHelp implements Callable<Integer> {
@@ -34,6 +35,13 @@ final class RebuildCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Mixin
     private RebuildOptions options = new RebuildOptions();
+
+    @Option(
+            names = {"-a", "--all"},
+            description =
+                    "Also read the labels and the ends of the cartridges that the store knows. Use it after the warm"
+                            + " place has come back from a backup.")
+    private boolean all;
 
     @Parameters(
             arity = "0..1",
@@ -44,7 +52,7 @@ final class RebuildCommand extends CommandWithHelp implements Callable<Integer> 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
         try (Host host = Host.system()) {
-            options.rebuild(commandLine(), stores, device, host);
+            options.rebuild(commandLine(), stores, device, all, host);
         }
         return 0;
     }

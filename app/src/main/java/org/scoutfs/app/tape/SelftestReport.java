@@ -14,9 +14,12 @@ import org.scoutfs.host.SystemHost;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.device.Drive;
-import org.scoutfs.tape.scsi.ScsiBus;
+import org.scoutfs.tape.device.Identity;
+import org.scoutfs.tape.device.Reservation;
+import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.selftest.Selftest;
 import org.scoutfs.tape.selftest.Stop;
+import org.scoutfs.tape.sim.LibraryFolder;
 
 /** Runs a selftest on a device of this host, and prints its report line by line. */
 final class SelftestReport {
@@ -25,7 +28,9 @@ final class SelftestReport {
     static void run(Path device, long sizeBytes, PrintWriter out, PrintWriter err) throws FsException, IOException {
         BiConsumer<String, String> line = (name, text) -> out.println("%-17s %s".formatted(name + ":", text));
         try (SystemHost host = new SystemHost();
-                Drive drive = new Drive(ScsiBus.ofHost().open(NameText.of(device)), host.clock())) {
+                ScsiDevice opened = LibraryFolder.orDevicesOfHost().open(NameText.of(device))) {
+            Drive drive = new Drive(opened, host.clock());
+            Reservation reservation = new Reservation(opened, host.clock());
             Stop stop = new Stop();
             for (String signal : List.of("TERM", "INT", "HUP")) {
                 Signals.on(signal, () -> {
@@ -35,7 +40,10 @@ final class SelftestReport {
             }
             line.accept("scoutfs", BuildVersion.text());
             line.accept("system", "Linux " + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
+            boolean reserved = false;
             try {
+                // Before the tape moves: an agent may use the drive through another port.
+                reserved = drive.identity().type() == Identity.Type.DRIVE && reservation.take();
                 new Selftest(host, drive, stop, line).run(sizeBytes);
                 line.accept("result", "passed");
             } catch (InterruptedIOException e) {
@@ -47,6 +55,10 @@ final class SelftestReport {
             } catch (IOException e) {
                 line.accept("result", "failed: " + e.getMessage());
                 throw e;
+            } finally {
+                if (reserved) {
+                    reservation.release();
+                }
             }
             err.println("selftest: please send us this report, with the names of your adapter and library");
         }

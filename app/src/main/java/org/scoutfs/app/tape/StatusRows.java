@@ -24,13 +24,14 @@ import org.scoutfs.tape.device.Identity;
 import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.scsi.ScsiDevice;
+import org.scoutfs.tape.sim.LibraryFolder;
 
 /** What {@code scoutfs tape status} shows: a row for each device, and one for each cartridge of a library. */
 final class StatusRows {
     private StatusRows() {}
 
     static void list(List<Path> named, Output out) throws FsException, IOException {
-        ScsiBus bus = ScsiBus.ofHost();
+        ScsiBus bus = LibraryFolder.orDevicesOfHost();
         List<String> names =
                 named.isEmpty() ? bus.names() : named.stream().map(NameText::of).toList();
         if (names.isEmpty()) {
@@ -53,6 +54,9 @@ final class StatusRows {
     /** @throws FsException after all rows, if a device has failed */
     static void show(List<DeviceStatus> devices, Output out) throws FsException {
         for (DeviceStatus device : devices) {
+            if (!pathsOf(device, devices).getFirst().equals(device)) {
+                continue;
+            }
             out.row(device(device, devices));
             device.elements().stream()
                     .filter(Element::full)
@@ -60,11 +64,22 @@ final class StatusRows {
                     .forEach(element -> out.row(cartridge(device, element)));
         }
         long failed = devices.stream()
-                .filter(device -> device.state() == DeviceStatus.State.FAILED)
+                .filter(device -> pathsOf(device, devices).getFirst().state() == DeviceStatus.State.FAILED)
                 .count();
         if (failed > 0) {
             throw new FsException(Errno.EIO, "no full status of " + failed + " of " + devices.size() + " devices");
         }
+    }
+
+    /** The devices with the same serial number, those that work first. A drive with two ports is two devices. */
+    private static List<DeviceStatus> pathsOf(DeviceStatus device, List<DeviceStatus> all) {
+        Identity identity = device.identity();
+        return identity == null || identity.serial().isEmpty()
+                ? List.of(device)
+                : all.stream()
+                        .filter(other -> identity.equals(other.identity()))
+                        .sorted(Comparator.comparing(other -> other.state() == DeviceStatus.State.FAILED))
+                        .toList();
     }
 
     /** Where a library has a drive. */
@@ -81,7 +96,10 @@ final class StatusRows {
         Identity identity = device.identity();
         Optional<Bay> bay =
                 identity == null || identity.type() != Identity.Type.DRIVE ? Optional.empty() : bayOf(identity, all);
-        NamedValues row = NamedValues.shownAs(text(device, bay))
+        List<String> others =
+                pathsOf(device, all).stream().skip(1).map(DeviceStatus::name).toList();
+        NamedValues row = NamedValues.shownAs(text(device, bay)
+                        + (others.isEmpty() ? "" : "  the same device as " + String.join(", ", others) + "\n"))
                 .text("kind", identity == null ? "device" : word(identity.type()))
                 .text("device", device.name())
                 .text("state", word(device.state()));
@@ -97,6 +115,9 @@ final class StatusRows {
                         .unsigned("mail_slots", count(device, Element.Type.MAIL_SLOT))
                         .unsigned("drives", count(device, Element.Type.DRIVE));
             }
+        }
+        if (!others.isEmpty()) {
+            row.texts("other_devices", others);
         }
         bay.ifPresent(place -> row.text("changer", place.changer())
                 .unsigned("address", place.element().address())

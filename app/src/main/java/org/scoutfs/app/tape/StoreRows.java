@@ -25,6 +25,7 @@ import org.scoutfs.archive.tape.jobs.JobFiles;
 import org.scoutfs.archive.tape.jobs.JobReport;
 import org.scoutfs.archive.tape.jobs.JobRunner;
 import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.output.Amounts;
@@ -78,7 +79,8 @@ final class StoreRows {
         jobs();
     }
 
-    private Row summary(TapeSettings settings) {
+    private Row summary(TapeSettings settings) throws IOException {
+        String last = CatalogOnTape.lastBarcode(store);
         StringBuilder text = new StringBuilder(ShownText.of(store.location()) + " " + Attachment.text(settings) + "\n");
         if (library != null) {
             LibraryReport.Queues queues = library.queues();
@@ -93,6 +95,7 @@ final class StoreRows {
                             since(tape.seconds())));
             library.stock().leftOut().forEach(sentence -> text.append(sentence).append('\n'));
         }
+        text.append(last.isEmpty() ? "" : "written last, with the catalog: " + last + "\n");
         NamedValues row = NamedValues.shownAs(text.toString())
                 .text("kind", "store")
                 .text("store", store.location())
@@ -101,6 +104,7 @@ final class StoreRows {
                 .unsigned("batch_bytes", settings.limits().batchBytes())
                 .unsigned("wait_seconds", settings.waitSeconds())
                 .texts("drained", List.copyOf(settings.drained()))
+                .text("written_last", last)
                 .flag("served", library != null);
         return library == null
                 ? row

@@ -11,6 +11,12 @@ import picocli.CommandLine.Command;
         subcommands = {
             StatusCommand.class,
             LabelCommand.class,
+            WriteCommand.class,
+            FilesCommand.class,
+            WhereCommand.class,
+            OpenCommand.class,
+            CloseCommand.class,
+            DisableCommand.class,
             ImportCommand.class,
             ExportCommand.class,
             VerifyCommand.class,
@@ -19,7 +25,8 @@ import picocli.CommandLine.Command;
             DrainCommand.class,
             AttachCommand.class,
             RebuildCommand.class,
-            SelftestCommand.class
+            SelftestCommand.class,
+            SimulateCommand.class
         })
 public final class TapeCommand extends CommandWithHelp implements Runnable {
     static final String EXPERIMENTAL = "Tape is experimental: no real drive has run it.%n";

@@ -293,7 +293,9 @@ class GoldenCommandsIT {
                                         "repair",
                                         "scrub",
                                         "status",
+                                        "tape files",
                                         "tape status",
+                                        "tape where",
                                         "top")
                                 .contains(command)))
                 .containsExactlyInAnyOrderElementsOf(listings.keySet());

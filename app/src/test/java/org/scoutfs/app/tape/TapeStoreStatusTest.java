@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,7 @@ public class TapeStoreStatusTest {
                 .containsExactly(
                         "files wait for the cartridge A2",
                         "a cartridge is lost, and not repacked yet: A3",
-                        "a cartridge is missing since the store was rebuilt: A4",
+                        "a cartridge is not read since the store was rebuilt: A4",
                         "a tape drive or library fails: drive D2: no answer",
                         "a cartridge is suspect: A1",
                         "no empty cartridge is left",
@@ -176,10 +177,12 @@ public class TapeStoreStatusTest {
     void theStatusShowsWhatIsStillNeeded() throws Exception {
         Label label = TapeStores.data(store).cartridges().get("A2").label();
         TapeStores.deadCopies(store)
-                .putSum(new CartridgeRecord(label, label.place(), 9000, CartridgeRecord.State.OPEN, 0, 0, ""), 500);
+                .putSum(
+                        new CartridgeRecord(label, label.place(), 9000, CartridgeRecord.State.OPEN, 0, 0, "", Map.of()),
+                        500);
         TapeStores.data(store)
                 .cartridges()
-                .put(new CartridgeRecord(label, label.place(), 9070, CartridgeRecord.State.FULL, 0, 0, ""));
+                .put(new CartridgeRecord(label, label.place(), 9070, CartridgeRecord.State.FULL, 0, 0, "", Map.of()));
 
         assertThat(InProcess.run("tape", "status", "--json", "-s", place.toString())
                         .out())

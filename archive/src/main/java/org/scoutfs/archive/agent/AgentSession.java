@@ -77,8 +77,11 @@ final class AgentSession implements AutoCloseable {
 
     private final StrandedSearch stranded;
 
-    /** Also if the drives are on another host: the agent there has to release, and to serve the requests. */
+    /** Also if all drives are on other hosts: the agents there have to release, and to serve the requests. */
     private final boolean stageOnly;
+
+    /** Whether this host has only the drives of a further store. It then serves requests, but does not release. */
+    private final boolean secondSite;
 
     /** Of the stores that this agent may archive into, by their ids. */
     private final List<StoreTasks> tasks = new ArrayList<>();
@@ -107,11 +110,13 @@ final class AgentSession implements AutoCloseable {
         boolean made = false;
         try {
             List<ArchiveStore> targets = stores.targets(volume);
-            this.stageOnly = options.stageOnly() || devices.areElsewhere(targets);
+            List<ArchiveStore> own = options.stageOnly() ? List.of() : devices.archivedHere(targets);
+            this.stageOnly = options.stageOnly() || own.isEmpty() && !targets.isEmpty();
+            this.secondSite = !stageOnly && devices.leaderIsElsewhere(targets);
             for (ArchiveStore store : targets) {
-                add(staging, store);
+                add(staging, store, own.contains(store));
             }
-            this.recalls = new RecallWork(staging, targets, this::isLeader, devices, options, threads);
+            this.recalls = new RecallWork(staging, targets, () -> secondSite || isLeader(), devices, options, threads);
             this.releases =
                     new ReleaseWork(context, new Releaser(context, recalls::isStaging, options.dryRun()), options);
             VolumeIndexes indexes = tasks.isEmpty() || !options.isService() ? null : volume.indexes();
@@ -125,8 +130,8 @@ final class AgentSession implements AutoCloseable {
         }
     }
 
-    private void add(Staging staging, ArchiveStore store) {
-        if (stageOnly) {
+    private void add(Staging staging, ArchiveStore store, boolean archives) {
+        if (!archives) {
             reports.put(store, new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
             return;
         }
@@ -145,7 +150,7 @@ final class AgentSession implements AutoCloseable {
     private boolean isLeader() {
         for (StoreTasks store : tasks) {
             if (store.isHeld() || !stores.isDown(store.store())) {
-                return store.isHeld();
+                return store.isHeld() && !secondSite;
             }
         }
         return false;
@@ -203,7 +208,9 @@ final class AgentSession implements AutoCloseable {
     }
 
     private void start(MailboxThread asked) throws FsException {
-        String locations = (tasks.isEmpty() ? stores.all() : stores.targets(volume))
+        String locations = (tasks.isEmpty()
+                        ? stores.all()
+                        : tasks.stream().map(StoreTasks::store).toList())
                 .stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));

@@ -26,11 +26,17 @@ public interface Devices extends AutoCloseable {
     }
 
     /**
-     * Whether another host has the drives of one of these stores. The agent there then archives into all of them.
+     * Returns the stores that this agent archives into. A store with drives needs their host. The others go with the
+     * first of these.
      *
-     * @throws FsException if this agent cannot leave that to it
+     * @throws FsException if there is none, and this agent cannot leave that to another one
      */
-    default boolean areElsewhere(List<ArchiveStore> targets) throws FsException {
+    default List<ArchiveStore> archivedHere(List<ArchiveStore> targets) throws FsException {
+        return targets;
+    }
+
+    /** Whether another host has the drives of the first store that needs any. The agent there releases. */
+    default boolean leaderIsElsewhere(List<ArchiveStore> targets) {
         return false;
     }
 

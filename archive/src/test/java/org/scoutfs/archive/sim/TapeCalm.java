@@ -124,7 +124,7 @@ final class TapeCalm {
         calm.files().forEach(file -> life.programs.readUnchanged(machine, file));
         life.agents.startAll(true);
         life.await("all files are read", life.programs::areOver);
-        if (!world.damaged && !world.has(Feature.MANY_PARTS) && room.hasRobot()) {
+        if (!world.damaged && !world.has(Feature.MANY_PARTS) && room.hasRobot() && room.dirty == null) {
             loads.forEach((cartridge, before) -> world.require(
                     cartridge.loads() - before <= 1,
                     "%s was loaded %d times",

@@ -16,7 +16,11 @@ final class TapeCommands {
 
     /** On any host. Its failure is the caller's to judge. */
     static ProcessLife start(World world, VolumeLife life, TapeStore store, String kind, List<String> arguments) {
-        ProcessLife process = world.any(life.machines).process(ProcessLife.Role.JOB);
+        return start(world, world.any(life.machines), store, kind, arguments);
+    }
+
+    static ProcessLife start(World world, Machine machine, TapeStore store, String kind, List<String> arguments) {
+        ProcessLife process = machine.process(ProcessLife.Role.JOB);
         return process.start("tape", () -> {
             world.note(store + " " + kind + " " + arguments);
             List<ArchiveStore> stores = process.openNamed(world.stores, ArchiveSettings.NONE)

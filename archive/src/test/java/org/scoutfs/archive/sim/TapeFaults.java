@@ -1,10 +1,15 @@
 package org.scoutfs.archive.sim;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
+import org.scoutfs.archive.tape.jobs.RebuildJob;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.tape.repack.CartridgeCheck;
 import org.scoutfs.archive.tape.repack.Repack;
 import org.scoutfs.host.Simulation;
@@ -22,6 +27,7 @@ final class TapeFaults {
     private final World world;
     private final VolumeLife life;
     private final TapeRoom room;
+    private final Map<TapeStore, Map<String, byte[]>> backups = new HashMap<>();
 
     TapeFaults(World world, VolumeLife life) {
         this.world = world;
@@ -39,6 +45,46 @@ final class TapeFaults {
         steps.accept(room.has(TapeFeature.LOSSES) ? 2 : 0, this::lose);
         steps.accept(room.has(TapeFeature.OLD_RECORDS) ? 2 : 0, this::setRecordBack);
         steps.accept(room.has(TapeFeature.JOBS) ? 8 : 0, this::runJob);
+        steps.accept(room.has(TapeFeature.SITE_ANSWERS) ? 8 : 0, this::answerAsASiteDoes);
+        steps.accept(room.has(TapeFeature.OLD_WARM_PLACES) && room.hasRobot() ? 8 : 0, this::useBackup);
+    }
+
+    private void answerAsASiteDoes() {
+        int choice = world.random.nextInt(4);
+        room.setLacksKeys(choice == 0);
+        if (choice == 0) {
+            world.count(Event.KEY_SERVER_DOWN);
+        } else if (choice == 1 && room.hasRobot()) {
+            room.library.cleanNextDrive(Duration.ofSeconds(10 + world.random.nextInt(300)));
+            world.count(Event.DRIVE_CLEANED);
+        } else {
+            world.any(room.drives).announce(world.any(List.of(0x6_2a_10, 0x6_2a_12, 0x6_ee_18, 0x6_ee_19)));
+        }
+    }
+
+    /** Makes a backup, or puts it back. The operator may then repack before reading what the manual says of that. */
+    private void useBackup() throws Exception {
+        TapeStore store = world.any(room.tapeStores());
+        Map<String, byte[]> backup = backups.remove(store);
+        if (backup == null) {
+            backups.put(store, store.backUp());
+            return;
+        }
+        life.machines.forEach(machine -> machine.processes.forEach(ProcessLife::kill));
+        room.endFaults();
+        world.stores.forEach(other -> other.fault = SimulatedStore.Fault.NONE);
+        life.cluster.run(life.operator::fetchAll);
+        store.goBackTo(backup);
+        world.count(Event.WARM_PLACE_WENT_BACK);
+        if (world.oneIn(2)) {
+            await(store, Repack.KIND, List.of(anyCartridge().barcode()));
+        }
+        await(store, RebuildJob.KIND, new Scope(List.of(), true).words());
+    }
+
+    private void await(TapeStore store, String kind, List<String> arguments) {
+        ProcessLife command = TapeCommands.start(world, life.machines.getFirst(), store, kind, arguments);
+        world.require(life.advanceUntil(3 * VolumeLife.PROGRESS_NANOS, command::isEnded), "%s does not end", kind);
     }
 
     /** It may fail for many reasons. What counts is that nothing is lost. */

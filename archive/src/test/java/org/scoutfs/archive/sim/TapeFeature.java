@@ -24,7 +24,15 @@ enum TapeFeature {
     OLD_RECORDS(20),
 
     /** The warm places are lost with the volume, also at the end. Only with a robot. */
-    REBUILDS(40);
+    REBUILDS(40),
+    /** The library cleans drives, they report harmless changes, and the key server fails for a time. */
+    SITE_ANSWERS(40),
+    /** One of several drives reads and writes nothing, to the end of the seed. */
+    DIRTY_DRIVE(25),
+    /** The first cartridge of a store loads in no drive, to the end of the seed. Only with a robot. */
+    BAD_CARTRIDGE(20),
+    /** All that the warm place knows of the cartridges comes back from a backup. Only with a robot. */
+    OLD_WARM_PLACES(25);
 
     private final int percent;
 

@@ -127,7 +127,10 @@ final class TapeOperator {
     /** Until the store has a cartridge with room. */
     private void label(TapeStore store) throws IOException {
         CartridgeRecords records = store.data().cartridges();
-        if (records.all().stream().anyMatch(record -> record.state() == CartridgeRecord.State.OPEN)) {
+        if (records.all().stream()
+                .anyMatch(record -> record.state() == CartridgeRecord.State.OPEN
+                        && (room.unloadable == null
+                                || !room.unloadable.barcode().equals(record.barcode())))) {
             room.exhausted.remove(store);
         } else if (room.hasRobot()) {
             List<String> barcodes = new ArrayList<>();

@@ -12,7 +12,9 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.error.FsException;
+import org.scoutfs.tape.sim.SimulatedCartridge;
 
 /**
  * The warm places are lost with the volume, and are made anew from the cartridges, as by {@code scoutfs tape rebuild}.
@@ -45,6 +47,12 @@ final class TapeRebuild {
             store.loseWarmPlace();
         }
         room.endFaults();
+        if (room.unloadable != null) {
+            // The rebuild asks for that.
+            SimulatedCartridge bad = room.unloadable;
+            life.cluster.run(() -> room.library.remove(bad));
+            room.cartridges.remove(bad.barcode());
+        }
         life.cluster.run(life.operator::fetchAll);
         for (int killed = world.random.nextInt(3); killed > 0; killed--) {
             rebuild(world.random.nextInt(MAX_STEPS));
@@ -58,6 +66,9 @@ final class TapeRebuild {
                     command.failure(),
                     command.said());
             return false;
+        }
+        for (TapeStore store : room.tapeStores()) {
+            new LaterFilesCheck(world, store).run();
         }
         for (TapeStore store : room.tapeStores()) {
             for (CatalogState state : store.catalog().states()) {
@@ -113,7 +124,8 @@ final class TapeRebuild {
         process.killAfterSteps(steps);
         process.start(
                 "rebuild",
-                () -> FromTape.rebuild(places, ids, null, process.tape(), process.host(), new Terminal(process)));
+                () -> FromTape.rebuild(
+                        places, ids, Scope.UNSEEN, null, process.tape(), process.host(), new Terminal(process)));
         // each cartridge takes some minutes
         life.advanceUntil(3 * VolumeLife.PROGRESS_NANOS, () -> !process.hasThreads());
         world.require(process.isEnded(), "the rebuild does not end");

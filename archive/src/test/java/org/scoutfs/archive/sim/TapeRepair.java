@@ -52,7 +52,7 @@ final class TapeRepair {
             CartridgeRecord record = store.record(barcode);
             world.require(record == null || record.state().compareTo(State.SUSPECT) >= 0, "verify trusts %s", record);
             world.count(Event.CARTRIDGE_VERIFIED);
-            if (!lost && room.drives.size() == 1) {
+            if (!lost && room.soundDrives() == 1) {
                 // one drive cannot copy from it
                 return;
             }

@@ -56,6 +56,15 @@ final class TapeRoom {
     /** Stores that have said that they need more cartridges. */
     final Set<TapeStore> exhausted = new LinkedHashSet<>();
 
+    /** The drive and the cartridge that stay bad; null if there is none. */
+    @Nullable
+    SimulatedDrive dirty;
+
+    @Nullable
+    SimulatedCartridge unloadable;
+
+    private boolean lacksKeys;
+
     /** Commands that move a tape or the robot. */
     long moves;
 
@@ -64,6 +73,9 @@ final class TapeRoom {
 
     /** When a cartridge was stuck last; the future while one is. */
     private long stuckNanos = Long.MIN_VALUE;
+
+    /** The same for an outage of the key server. */
+    private long keylessNanos = Long.MIN_VALUE;
 
     private final World world;
     private final Host host;
@@ -89,6 +101,10 @@ final class TapeRoom {
         for (int i = 0; i < count; i++) {
             drives.add(library.drive(i));
         }
+        if (has(TapeFeature.DIRTY_DRIVE) && count > 1) {
+            dirty = world.any(drives);
+            dirty.setDirty(true);
+        }
         world.note("tape " + features + ", drives " + count);
     }
 
@@ -107,7 +123,18 @@ final class TapeRoom {
     void endFaults() {
         failAfter(0, null);
         library.failAfter(0, null);
+        setLacksKeys(false);
         stick(null);
+    }
+
+    void setLacksKeys(boolean on) {
+        lacksKeys = on;
+        drives.forEach(drive -> drive.setLacksKey(on));
+        keylessNanos = on ? Long.MAX_VALUE : Math.min(keylessNanos, world.nanos.getAsLong());
+    }
+
+    int soundDrives() {
+        return drives.size() - (dirty == null ? 0 : 1);
     }
 
     /** Frees all others. */
@@ -122,7 +149,7 @@ final class TapeRoom {
             return false;
         }
         boolean mayBeAbsent = !hasRobot() || has(TapeFeature.SHELF) || has(TapeFeature.LOSSES) || has(TapeFeature.JOBS);
-        return stuckNanos >= startNanos
+        return Math.max(stuckNanos, keylessNanos) >= startNanos
                 || failure.getCause() instanceof NoCartridgeException
                         && (mayBeAbsent || failure.getMessage().contains("label more with"));
     }
@@ -153,6 +180,10 @@ final class TapeRoom {
                 SimulatedCartridge cartridge = store.blank();
                 label(store, cartridge);
                 place(cartridge);
+                if (has(TapeFeature.BAD_CARTRIDGE) && hasRobot() && unloadable == null) {
+                    unloadable = cartridge;
+                    cartridge.setLoadable(false);
+                }
             }
             stores.add(store);
         }
@@ -256,6 +287,15 @@ final class TapeRoom {
         SimulatedCartridge cartridge = drive.cartridge();
         if (writes && cartridge != null) {
             interruptionsAtWrite.put(cartridge.barcode() + "/" + cartridge.filemarks(), interruptions);
+        }
+        if (lacksKeys || drive.equals(dirty)) {
+            process.hasMetDriveFault = true;
+        }
+        if (drive.equals(dirty) && cartridge != null) {
+            world.count(Event.DIRTY_DRIVE_MET);
+        }
+        if (cartridge != null && cartridge.equals(unloadable)) {
+            world.count(Event.BAD_CARTRIDGE_MET);
         }
         if (fault != null && (writes || fault != SimulatedDrive.Fault.WRITE_ERROR) && commandsBeforeFault-- <= 0) {
             world.count(

@@ -24,7 +24,13 @@ class TapeSimulationTest {
 
     /** Fewer than one seed in twenty has one of these. */
     private static final Set<Event> RARE = Set.of(
-            Event.WRONG_CARTRIDGE_INSERTED, Event.CARTRIDGE_VERIFIED, Event.CARTRIDGE_RETIRED, Event.COPY_MADE_ANEW);
+            Event.WRONG_CARTRIDGE_INSERTED,
+            Event.CARTRIDGE_EXPORTED,
+            Event.CARTRIDGE_LOST,
+            Event.CARTRIDGE_GIVEN_UP,
+            Event.CARTRIDGE_VERIFIED,
+            Event.CARTRIDGE_RETIRED,
+            Event.COPY_MADE_ANEW);
 
     @TempDir
     private Path dir;

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -61,6 +62,7 @@ final class TapeStore extends SimulatedStore {
 
     private final Set<String> damagedCartridges = new HashSet<>();
     private final Map<List<Object>, LastCopy> lastCopies = new HashMap<>();
+    private final Set<CatalogState> ofAgents = new HashSet<>();
     private int made;
 
     /** The latest copy of some contents, with the counts of interruptions and losses when it was written. */
@@ -255,6 +257,11 @@ final class TapeStore extends SimulatedStore {
         });
     }
 
+    /** Whether no agent has published this state. */
+    boolean isOfRebuild(CatalogState state) {
+        return !ofAgents.contains(state);
+    }
+
     /** By the store's own note. A rebuild shows whether that is true. */
     boolean hasLatestStateOnTape() throws IOException {
         return objects.info("tape/catalog") != null
@@ -262,8 +269,30 @@ final class TapeStore extends SimulatedStore {
                         == catalog().latest().seq();
     }
 
-    /** Everything in the warm place is gone, also the indexes that a bad block has taken from the tape. */
-    void loseWarmPlace() throws IOException {
+    /** The control data of the cartridges, without that of jobs. */
+    Map<String, byte[]> backUp() throws IOException {
+        Map<String, byte[]> backup = new TreeMap<>();
+        for (String name : list("tape/").keySet()) {
+            if (!name.startsWith("tape/jobs/")) {
+                backup.put(name, objects.get(name));
+            }
+        }
+        return backup;
+    }
+
+    void goBackTo(Map<String, byte[]> backup) throws IOException {
+        loseDamagedIndexes();
+        objects.delete(list("tape/").keySet());
+        for (Map.Entry<String, byte[]> object : backup.entrySet()) {
+            objects.put(object.getKey(), object.getValue());
+        }
+        forgetCopies();
+        records.values().forEach(List::clear);
+        fault = Fault.NONE;
+    }
+
+    /** A bad block may have taken the index of its archive from the tape. */
+    private void loseDamagedIndexes() {
         for (String barcode : room.cartridges.keySet()) {
             if (damagedArchives.stream().anyMatch(archive -> archive.startsWith(barcode + "/"))) {
                 noteDamage(
@@ -271,6 +300,12 @@ final class TapeStore extends SimulatedStore {
                         piece -> damagedArchives.contains(piece.address().archive()));
             }
         }
+    }
+
+    /** Everything in the warm place is gone. */
+    void loseWarmPlace() throws IOException {
+        loseDamagedIndexes();
+        ofAgents.addAll(published.keySet());
         objects.delete(list("").keySet());
         forgetCopies();
         records.values().forEach(List::clear);

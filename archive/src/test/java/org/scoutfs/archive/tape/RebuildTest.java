@@ -27,6 +27,7 @@ import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.host.DriftingClock;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedLibrary;
@@ -42,6 +43,7 @@ class RebuildTest {
     private volatile String stopAt = "never";
     private volatile boolean stopped;
     private int losses;
+    private Scope scope = Scope.UNSEEN;
 
     private void run(int drives, TapeFixture.Step test) throws Exception {
         site = new TapeFixture(directory, Timing.NONE, drives);
@@ -60,7 +62,7 @@ class RebuildTest {
                 .<ObjectStorage>map(place -> new DirectoryStorage(place, 1))
                 .toList();
         long written = writes();
-        FromTape.rebuild(storages, List.of(ids), null, site.access(0), site.host, new Rebuild.Watch() {
+        FromTape.rebuild(storages, List.of(ids), scope, null, site.access(0), site.host, new Rebuild.Watch() {
             @Override
             public void line(String text) {
                 said.add(text);
@@ -302,11 +304,11 @@ class RebuildTest {
             site.cartridges.get("A1").damage(record("A1").last().position());
 
             losePlaces();
-            stopAt = "A1: 1 archive";
+            stopAt = "A1: read";
             assertThatThrownBy(this::rebuild).isInstanceOf(InterruptedIOException.class);
             assertThat(site.places.getFirst().resolve("store")).doesNotExist();
-            stopAt = "A1: 1 archive,";
-            assertThat(rebuild()).contains("A0 has no label that can be read", "newer than that state: 1 file on A1");
+            stopAt = "never";
+            assertThat(rebuild()).contains("A0 has no label that can be read", "newer than that state: 1 file, added");
 
             assertThat(states()).contains(sound);
             assertThat(record("A0").state()).isEqualTo(State.SUSPECT);

@@ -134,7 +134,7 @@ class RecallOrderTest {
                 Label label =
                         TapeStores.data(store).cartridgeOf(piece.address()).label();
                 try (Mount mount = libraries.of(store).mount(label.barcode(), () -> false)) {
-                    new CartridgeReader(store, mount, label, false)
+                    new CartridgeReader(TapeStores.data(store), mount, label, false)
                             .read(piece, piece.member().parts().getFirst(), MemorySegment.ofArray(new byte[100]));
                 }
             }

@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,6 +49,9 @@ import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.rebuild.FromTape;
+import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -106,6 +110,9 @@ public final class TapeFixture {
     public ReleasePolicy policy = ReleasePolicy.NEVER;
     public long waitSeconds = 60;
 
+    /** If there is one, the second host has it, and the stores that are added from now on are in it. */
+    public SimulatedLibrary secondLibrary;
+
     private final Path directory;
     private final Map<Agent, FutureTask<Boolean>> agents = new LinkedHashMap<>();
     private final Map<Long, byte[]> contents = new HashMap<>();
@@ -125,12 +132,16 @@ public final class TapeFixture {
     }
 
     public TapeFixture(Path directory, Timing timing, int drives, Cluster cluster) throws Exception {
+        this(directory, timing, drives, 30, cluster);
+    }
+
+    public TapeFixture(Path directory, Timing timing, int drives, int slotCount, Cluster cluster) throws Exception {
         this.cluster = cluster;
         this.nodes = List.of(cluster.member(0), cluster.client());
         this.host = nodes.getFirst().host;
         this.directory = directory;
         cluster.mountAll(nodes);
-        this.library = new SimulatedLibrary(host, timing, drives, 30, 2);
+        this.library = new SimulatedLibrary(host, timing, drives, slotCount, 2);
         this.vfs = nodes.getFirst().vfs();
         this.volume = volume(0);
     }
@@ -157,7 +168,7 @@ public final class TapeFixture {
 
     /** For a new process. */
     public TapeAccess access(int node) {
-        ScsiBus bus = library.bus();
+        ScsiBus bus = node == 1 && secondLibrary != null ? secondLibrary.bus() : library.bus();
         return new TapeAccess(() -> "host" + node, () -> bus);
     }
 
@@ -221,9 +232,14 @@ public final class TapeFixture {
     public void addStore(String name, int count, Limits limits, Function<String, SimulatedCartridge> blank)
             throws IOException {
         Path place = directory.resolve(name);
-        TapeAccess access = access(0);
+        TapeAccess access = access(secondLibrary == null ? 0 : 1);
         TapeSettings settings = new TapeSettings(
-                TAPE_HOST, Library.find(access.bus().get(), null), limits, waitSeconds, 64 << 10, Set.of());
+                access.hostName().get(),
+                Library.find(access.bus().get(), null),
+                limits,
+                waitSeconds,
+                64 << 10,
+                Set.of());
         ids += 2;
         new NewStore(ids, volume.fsid(), false).create(new DirectoryStorage(place, 1), settings);
         places.add(place);
@@ -232,7 +248,8 @@ public final class TapeFixture {
                 IntStream.range(0, count).mapToObj(number -> name + number).toList();
         for (String barcode : barcodes) {
             cartridges.put(barcode, blank.apply(barcode));
-            library.put(SimulatedLibrary.FIRST_SLOT + slots++, cartridges.get(barcode));
+            (secondLibrary == null ? library : secondLibrary)
+                    .put(SimulatedLibrary.FIRST_SLOT + slots++, cartridges.get(barcode));
         }
         try (Libraries libraries = new Libraries(List.of(store), access, host, log::info)) {
             for (String barcode : barcodes) {
@@ -243,6 +260,34 @@ public final class TapeFixture {
                 }
             }
         }
+    }
+
+    /** Gives the first store a new warm place, made of its cartridges. Returns the lines of that. */
+    public String rebuild(Scope scope) throws Exception {
+        places.set(0, directory.resolve("rebuilt" + ++processes));
+        List<String> said = Collections.synchronizedList(new ArrayList<>());
+        FromTape.rebuild(
+                List.of(new DirectoryStorage(places.getFirst(), 1)),
+                List.of(),
+                scope,
+                null,
+                access(0),
+                host,
+                new Rebuild.Watch() {
+                    @Override
+                    public void line(String text) {
+                        said.add(text);
+                    }
+
+                    @Override
+                    public void progress(String text) {}
+
+                    @Override
+                    public boolean isStopped() {
+                        return false;
+                    }
+                });
+        return String.join("\n", said);
     }
 
     public void addDirectoryStore(String name) throws IOException {

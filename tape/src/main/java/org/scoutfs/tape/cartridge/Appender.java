@@ -47,6 +47,10 @@ public final class Appender implements AutoCloseable {
     private final List<Archive> batch = new ArrayList<>();
     private long batchBytes;
     private long batchIndexBytes;
+
+    /** The room that the cartridge had when the batch began. */
+    private long roomBytes;
+
     private int nextFileNumber;
     private State state = State.READY;
 
@@ -146,6 +150,14 @@ public final class Appender implements AutoCloseable {
             } catch (IOException e) {
                 transfer.failure = e;
                 return Added.SOURCE_FAILED;
+            }
+            if (archive == null) {
+                roomBytes = ring.remainingBytes();
+            } else if (piece.storedBytes() >= limits.partBytes()
+                    && batchBytes + ring.offset() + piece.storedBytes() > roomBytes) {
+                // If the tape ends within this piece, the others must not be lost with it.
+                endBatch();
+                continue;
             }
             archiveWithRoom().add(transfer, piece);
             if (transfer.failure != null) {

@@ -1,14 +1,20 @@
 package org.scoutfs.tape.cartridge;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Puts one archive into the ring. Its lists of sums belong to the hashing tasks until {@link #finish}. */
 final class ArchiveWriter {
     private static final int MAX_REASON_CHARS = 200;
+
+    /** What ends an extraction with tar. The first archive of each cartridge has it. */
+    private static final String SCRIPT = "finish.sh";
 
     private final BlockRing ring;
     private final Label label;
@@ -23,6 +29,15 @@ final class ArchiveWriter {
         this.header = header;
         this.position = ring.nextPosition();
         ring.put(header.member(label));
+        if (header.fileNumber() == 1) {
+            ring.put(Tar.textMember(header.nameOf(SCRIPT), script(), header.written()));
+        }
+    }
+
+    private static String script() throws IOException {
+        try (InputStream text = Objects.requireNonNull(ArchiveWriter.class.getResourceAsStream(SCRIPT))) {
+            return new String(text.readAllBytes(), StandardCharsets.US_ASCII);
+        }
     }
 
     /** An estimate. */

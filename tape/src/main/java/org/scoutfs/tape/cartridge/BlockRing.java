@@ -96,6 +96,13 @@ final class BlockRing implements AutoCloseable {
         return warned;
     }
 
+    /**
+     * The drive's estimate of the bytes up to the early warning, if it has one. Only while nothing waits to be written.
+     */
+    long remainingBytes() throws IOException {
+        return drive.capacity().map(Drive.Capacity::remainingBytes).orElse(Long.MAX_VALUE);
+    }
+
     /** Bytes of this tape file so far. */
     long offset() {
         return offset;

@@ -72,6 +72,13 @@ public final class Cartridge {
         return new Cartridge(drive, file.write(label));
     }
 
+    /** Labels a cartridge whatever is on it, and reads the label back. */
+    public static Cartridge labelByForce(Drive drive, Label label) throws IOException {
+        drive.awaitReady();
+        drive.useVariableBlocks();
+        return new Cartridge(drive, new LabelFile(drive).overwrite(label));
+    }
+
     public Label label() {
         return label;
     }
@@ -91,7 +98,7 @@ public final class Cartridge {
         }
         checkLabel();
         head.forget();
-        return new Cartridge(drive, new LabelFile(drive).write(next));
+        return new Cartridge(drive, new LabelFile(drive).overwrite(next));
     }
 
     /**
@@ -162,6 +169,12 @@ public final class Cartridge {
             }
             offset += length;
         }
+    }
+
+    /** Reads one tape file, which is found by counting filemarks. Returns null if the data ends before it. */
+    public @Nullable TapeFile scan(int fileNumber) throws IOException {
+        requireNoAppender();
+        return head.spaceTo(fileNumber) ? FileScan.one(head, fileNumber) : null;
     }
 
     /** Reads the whole cartridge, and reports each tape file behind the label. */

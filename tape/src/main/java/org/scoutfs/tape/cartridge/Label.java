@@ -27,22 +27,20 @@ public record Label(String store, String barcode, long labelling, int blockBytes
     private static final String INSTRUCTIONS = """
 
         This cartridge belongs to a ScoutFS archive. Each tape file behind this label
-        is a pax archive. You need mt, GNU tar and sha256sum. Work as root, in an
-        empty directory of mode 700, with TAPE set to a device such as /dev/nst0.
+        is a pax archive. You need mt, bash, awk, and GNU tar and coreutils. Work as
+        root, in an empty directory of mode 700, with TAPE set to a device such as
+        /dev/nst0. The cartridges can come in any order.
 
         Go to the first archive:
-          export LC_ALL=C; mt setblk 0; mt rewind; mt fsf 1
+          export LC_ALL=C; umask 077; mt setblk 0; mt rewind; mt fsf 1
         Extract it, and repeat this for each further one:
-          tar -x -i -b RECORDS --warning=no-timestamp -f "$TAPE"
+          tar -x -i -b RECORDS --backup=numbered --warning=no-timestamp -f "$TAPE"
         After an error, "mt asf N" goes to tape file N. The last one may be torn.
-        Extract cartridges in the order of writing: later versions replace earlier ones.
 
-        Join large files, whose pieces may be on several cartridges:
-          find pieces -type f -name '*.last' -exec sh -c 'd=${1%/*}; f=${d#pieces/*/}; mkdir -p "${f%/*}" && cat "$d"/* >"$f" && chown --reference="$1" "$f" && chmod --reference="$1" "$f" && touch -r "$1" "$f"' sh {} ';'
-        Check all:
-          find scoutfs -name SHA256SUMS -exec sha256sum --quiet -c {} +
-        Trust only what passes. A sum of zeros marks a file that changed or failed
-        while it was written. The sums of replaced versions fail too.
+        After the last cartridge, run the script from the first archive. It gives each
+        name its latest version, joins large files, and names each file that is wrong:
+          find scoutfs -name finish.sh -exec bash {} + -quit
+        Other versions stay beside the file, as NAME.~1~ and so on.
 
         files/    users' files, under their paths
         inodes/   those whose paths tar cannot create; the index has the path

@@ -45,10 +45,16 @@ final class LabelFile {
         try {
             found = open(store).label();
         } catch (RefusedException e) {
-            if (e.reason() == Reason.BLANK || e.reason() == Reason.TORN_LABEL) {
-                return;
+            if (e.reason() != Reason.BLANK && e.reason() != Reason.TORN_LABEL) {
+                throw e;
             }
-            throw e;
+            if (drive.isPartitioned()) {
+                throw refused(
+                        Reason.PARTITIONED,
+                        "has partitions, as one of LTFS has, and would hold only a small part; 'scoutfs tape label"
+                                + " --force' formats it");
+            }
+            return;
         }
         throw refused(Reason.ALREADY_LABELLED, "is labelled already, as " + found.barcode() + "; take a blank one");
     }
@@ -57,6 +63,15 @@ final class LabelFile {
         if (drive.isWriteProtected()) {
             throw refused(Reason.WRITE_PROTECTED, "is write protected; move its tab, or take another");
         }
+    }
+
+    /** As {@link #write}, on a cartridge that may have partitions. */
+    Head overwrite(Label label) throws IOException {
+        requireWritable();
+        if (drive.isPartitioned()) {
+            drive.format();
+        }
+        return write(label);
     }
 
     Head write(Label label) throws IOException {
@@ -83,7 +98,7 @@ final class LabelFile {
             if (e.kind() == Kind.BLOCK_TOO_LONG) {
                 throw foreign("begins with a block of more than " + buffer.byteSize() + " bytes");
             }
-            if (e.kind() != Kind.END_OF_DATA) {
+            if (e.kind() != Kind.END_OF_DATA && !isNeverWritten(e)) {
                 throw e;
             }
             throw endsAtBeginning()
@@ -97,7 +112,7 @@ final class LabelFile {
         return label;
     }
 
-    /** The second proof, after BLANK CHECK for the first read. No other error counts as either. */
+    /** The second proof, after the first read has found no data. */
     private boolean endsAtBeginning() throws IOException {
         drive.rewind();
         long beginning = Head.positionOf(drive);
@@ -105,11 +120,18 @@ final class LabelFile {
             drive.spaceToEnd();
         } catch (TapeException e) {
             // A tape that was never written has no mark for the end of data.
-            if (e.kind() != Kind.END_OF_DATA) {
+            if (e.kind() != Kind.END_OF_DATA && !isNeverWritten(e)) {
                 throw e;
             }
         }
         return Head.positionOf(drive) == beginning;
+    }
+
+    /**
+     * HP's early drives report a new tape as a medium error, 3/14/03. That counts only if the drive has not moved on.
+     */
+    private boolean isNeverWritten(TapeException e) throws IOException {
+        return e.sense().filter(sense -> sense.number().equals("3/14/03")).isPresent() && Head.positionOf(drive) == 0;
     }
 
     private void readFilemark(MemorySegment buffer) throws IOException {
@@ -133,7 +155,9 @@ final class LabelFile {
     }
 
     private RefusedException foreign(String found) {
-        return refused(Reason.FOREIGN_DATA, found + "; take another, or erase it with mt if its data is not needed");
+        return refused(
+                Reason.FOREIGN_DATA,
+                found + "; take another, or erase it with 'scoutfs tape label --force' if its data is not needed");
     }
 
     private RefusedException refused(Reason reason, String text) {

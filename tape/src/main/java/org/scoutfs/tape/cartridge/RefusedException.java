@@ -18,6 +18,8 @@ public final class RefusedException extends IOException {
         /** Another cartridge of the store, or the same one labelled anew. */
         OTHER_LABELLING,
         WRITE_PROTECTED,
+        /** Only its first partition would be used. */
+        PARTITIONED,
         /** An archive is not where the caller says it is, or has another length. */
         ARCHIVE_MISSING
     }

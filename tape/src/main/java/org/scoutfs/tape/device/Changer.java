@@ -17,6 +17,11 @@ public final class Changer implements Closeable {
     private static final int ADDRESS_PAGE = 0x1d;
     private static final int MODE_BYTES = 252;
     private static final int STATUS_BYTES = 64 * 1024;
+
+    /** Large libraries limit the elements of one request. After a refusal half as many are asked for. */
+    private static final int MAX_PAGE_ELEMENTS = 256;
+
+    private static final int MIN_PAGE_ELEMENTS = 16;
     /** A library scans all its slots after its door was open. */
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(30);
 
@@ -57,7 +62,7 @@ public final class Changer implements Closeable {
                 checkReady();
                 return;
             } catch (TapeException e) {
-                if (!Unit.isBecomingReady(e) || unit.clock.nanoTime() - start >= READY_TIMEOUT.toNanos()) {
+                if (e.reaction() != Reaction.WAIT || unit.clock.nanoTime() - start >= READY_TIMEOUT.toNanos()) {
                     throw e;
                 }
                 unit.pause(cancel);
@@ -99,6 +104,13 @@ public final class Changer implements Closeable {
             }
         }
         return List.copyOf(elements);
+    }
+
+    /** Reads one element again. It keeps its identifier. */
+    public Element reread(Element element) throws IOException {
+        return read(new Range(element.type(), element.address(), 1), Detail.BARCODES)
+                .getFirst()
+                .withIdentifier(element.identifier());
     }
 
     /** The element that is this drive; empty unless exactly one has its serial number. */
@@ -172,16 +184,26 @@ public final class Changer implements Closeable {
         int maxBytes = Math.min(STATUS_BYTES - 4, unit.device.maxTransferBytes());
         int end = range.first() + range.count();
         List<Element> elements = new ArrayList<>();
+        int page = Math.min(range.count(), MAX_PAGE_ELEMENTS);
         for (int next = range.first(); next < end; ) {
-            Answer answer = unit.query(
-                    Command.READ_ELEMENT_STATUS
-                            .cdb()
-                            .with(1, 1, (detail == Detail.BARCODES ? 0x10 : 0) | range.type().code)
-                            .with(2, 2, next)
-                            .with(4, 2, end - next)
-                            .with(6, 1, detail == Detail.IDENTIFIERS ? 1 : 0)
-                            .with(7, 3, maxBytes),
-                    maxBytes);
+            Answer answer;
+            try {
+                answer = unit.query(
+                        Command.READ_ELEMENT_STATUS
+                                .cdb()
+                                .with(1, 1, (detail == Detail.BARCODES ? 0x10 : 0) | range.type().code)
+                                .with(2, 2, next)
+                                .with(4, 2, Math.min(page, end - next))
+                                .with(6, 1, detail == Detail.IDENTIFIERS ? 1 : 0)
+                                .with(7, 3, maxBytes),
+                        maxBytes);
+            } catch (TapeException e) {
+                if (e.kind() != Kind.REFUSED || page <= MIN_PAGE_ELEMENTS) {
+                    throw e;
+                }
+                page /= 2;
+                continue;
+            }
             List<Element> part = ElementStatus.parse(answer, range.type());
             if (part.isEmpty()) {
                 throw answer.malformed("no status of element " + next);

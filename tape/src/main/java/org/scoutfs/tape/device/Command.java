@@ -12,6 +12,7 @@ import java.time.Duration;
 enum Command {
     TEST_UNIT_READY(0x00, 6, 5),
     REWIND(0x01, 6, 40),
+    FORMAT_MEDIUM(0x04, 6, 240),
     READ_BLOCK_LIMITS(0x05, 6, 2),
     READ(0x08, 6, 45),
     WRITE(0x0a, 6, 30),
@@ -24,6 +25,7 @@ enum Command {
     LOCATE_10(0x2b, 10, 240),
     READ_POSITION(0x34, 10, 2),
     LOG_SENSE(0x4d, 10, 2),
+    PERSISTENT_RESERVE_OUT(0x5f, 10, 1),
     LOCATE_16(0x92, 16, 240),
     MOVE_MEDIUM(0xa5, 12, 150),
     READ_ELEMENT_STATUS(0xb8, 12, 30);

@@ -110,7 +110,7 @@ public record DeviceStatus(
             if (e.kind() == Kind.NO_MEDIUM && identity.type() == Identity.Type.DRIVE) {
                 return State.EMPTY;
             }
-            return Unit.isBecomingReady(e) ? State.BECOMING_READY : State.FAILED;
+            return e.reaction() == Reaction.WAIT ? State.BECOMING_READY : State.FAILED;
         }
 
         private DeviceStatus result() {

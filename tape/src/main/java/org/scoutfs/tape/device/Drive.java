@@ -58,6 +58,8 @@ public final class Drive implements Closeable {
     private static final int SPACE_FILEMARKS = 1;
     private static final int SPACE_END_OF_DATA = 3;
     private static final int MODE_BYTES = 12;
+    private static final int PARTITION_PAGE = 0x11;
+    private static final int PAGE_BYTES = 252;
 
     private final Unit unit;
     private boolean positioned;
@@ -102,7 +104,7 @@ public final class Drive implements Closeable {
             } catch (TapeException e) {
                 Duration limit = e.kind() == Kind.NO_MEDIUM
                         ? forCartridge
-                        : Unit.isBecomingReady(e) ? Command.LOAD_UNLOAD.timeout : Duration.ZERO;
+                        : e.reaction() == Reaction.WAIT ? Command.LOAD_UNLOAD.timeout : Duration.ZERO;
                 if (unit.clock.nanoTime() - start >= limit.toNanos()) {
                     throw e;
                 }
@@ -121,7 +123,7 @@ public final class Drive implements Closeable {
         try {
             runPastAttentions(Command.LOAD_UNLOAD.cdb().with(4, 1, 1));
         } catch (TapeException e) {
-            if (!Unit.isBecomingReady(e)) {
+            if (e.reaction() != Reaction.WAIT) {
                 throw e;
             }
         }
@@ -163,6 +165,26 @@ public final class Drive implements Closeable {
 
     public boolean isWriteProtected() throws IOException {
         return (mode().u8(2) & 0x80) != 0;
+    }
+
+    /** Whether the cartridge has several partitions, as one of LTFS has. The first is then a small one. */
+    public boolean isPartitioned() throws IOException {
+        Optional<Answer> mode = unit.queryIfSupported(
+                Command.MODE_SENSE.cdb().with(2, 1, PARTITION_PAGE).with(4, 1, PAGE_BYTES), PAGE_BYTES);
+        if (mode.isEmpty()) {
+            return false;
+        }
+        Answer answer = mode.get();
+        int page = 4 + answer.u8(3);
+        return page + 4 <= Math.min(answer.length(), 1 + answer.u8(0))
+                && (answer.u8(page) & 0x3f) == PARTITION_PAGE
+                && answer.u8(page + 3) > 0;
+    }
+
+    /** Destroys all on the cartridge, and leaves it with one partition. */
+    public void format() throws IOException {
+        rewind();
+        goTo(Command.FORMAT_MEDIUM.cdb());
     }
 
     /** Writes one block, which is safe only after {@link #writeFilemark} or {@link #flush}. All behind it is gone. */
@@ -375,7 +397,7 @@ public final class Drive implements Closeable {
                 unit.run(cdb);
                 return;
             } catch (TapeException e) {
-                if (writesAtRisk && !buffered && Unit.isBecomingReady(e)) {
+                if (writesAtRisk && !buffered && e.reaction() == Reaction.WAIT) {
                     throw unit.failure(Kind.POSITION_LOST, cdb.command(), "not ready after writes");
                 }
                 if (!Unit.isAttention(e) || writesAtRisk || attentions == Unit.MAX_ATTENTIONS) {

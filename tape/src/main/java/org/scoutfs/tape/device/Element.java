@@ -49,7 +49,16 @@ public record Element(
                 || !drive.product().isEmpty() && before.endsWith(drive.product());
     }
 
-    Element withIdentifier(String name) {
+    /** The same after its cartridge has left it. */
+    public Element emptied() {
+        return new Element(type, address, false, true, false, "", false, NOWHERE, identifier);
+    }
+
+    public Element withBarcode(String spelling) {
+        return new Element(type, address, full, accessible, abnormal, spelling, cleaning, source, identifier);
+    }
+
+    public Element withIdentifier(String name) {
         return new Element(type, address, full, accessible, abnormal, barcode, cleaning, source, name);
     }
 }

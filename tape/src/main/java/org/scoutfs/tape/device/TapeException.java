@@ -14,7 +14,9 @@ public final class TapeException extends IOException {
         NO_MEDIUM("no cartridge is loaded; load one"),
         NOT_READY("the device is not ready; check its panel, and the library's door"),
         WRONG_MEDIUM("the drive cannot use this cartridge; take a data cartridge of the drive's generation"),
-        WRITE_PROTECTED("the cartridge is protected; check its tab, and whether it is WORM or encrypted"),
+        WRITE_PROTECTED("the cartridge is protected; check its tab, and whether it is WORM"),
+        NO_KEY("the drive has no key for the library's encryption; check the key server"),
+        LOAD_FAILED("the cartridge does not load or unload; check its case and its leader pin"),
         /** The physical end. What was written since the last synchronous filemark may be lost. */
         END_OF_MEDIUM("the cartridge is full; continue on another"),
         BEGINNING_OF_MEDIUM("the tape is at its beginning"),
@@ -27,7 +29,9 @@ public final class TapeException extends IOException {
         POSITION_LOST("the position is lost, as after a reset or a change of cartridges; start again"),
         /** No answer came. For a drive, this means all that {@link #POSITION_LOST} means. */
         TRANSPORT("the device did not answer; check its power and cables, and the kernel's log"),
-        BUSY("the device is busy or reserved; stop what else uses it, on any host"),
+        BUSY("the device stays busy; stop what else uses it, on any host"),
+        RESERVED("another host or port has reserved the drive. A library serves one volume: partition it for a second"
+                + " one. If that host is dead, run 'scoutfs tape attach' here"),
         /** The device does not have this command or one of its options, and did nothing. */
         REFUSED("the device does not support this"),
         SOURCE_EMPTY("there is no cartridge to take; take inventory again"),
@@ -43,50 +47,32 @@ public final class TapeException extends IOException {
     }
 
     private final Kind kind;
+    private final Reaction reaction;
     private final transient @Nullable Sense sense;
 
     /** @param where device and command */
-    TapeException(Kind kind, String where, String detail, @Nullable Sense sense) {
-        super(where + " (" + detail + "): " + kind.text);
-        this.kind = kind;
+    private TapeException(SenseTable.Meaning meaning, String where, String detail, @Nullable Sense sense) {
+        super(where + " (" + detail + "): " + meaning.kind().text);
+        this.kind = meaning.kind();
+        this.reaction = meaning.reaction();
         this.sense = sense;
     }
 
     TapeException(Kind kind, String where, String detail) {
-        this(kind, where, detail, null);
+        this(SenseTable.of(kind), where, detail, null);
     }
 
     static TapeException of(String where, Sense sense) {
         String detail = sense + (sense.deferred() ? "; an earlier command has failed" : "");
-        return new TapeException(kindOf(sense), where, detail, sense);
-    }
-
-    private static Kind kindOf(Sense sense) {
-        Kind kind = switch (sense.key()) {
-            case NOT_READY ->
-                sense.asc() == 0x3a || sense.code() == 0x0402
-                        ? Kind.NO_MEDIUM
-                        : sense.asc() == 0x30 ? Kind.WRONG_MEDIUM : Kind.NOT_READY;
-            case MEDIUM_ERROR -> sense.asc() == 0x30 ? Kind.WRONG_MEDIUM : Kind.MEDIUM_ERROR;
-            case UNIT_ATTENTION -> Kind.POSITION_LOST;
-            case DATA_PROTECT -> Kind.WRITE_PROTECTED;
-            case BLANK_CHECK -> Kind.END_OF_DATA;
-            case VOLUME_OVERFLOW -> Kind.END_OF_MEDIUM;
-            case ILLEGAL_REQUEST ->
-                switch (sense.code()) {
-                    case 0x2000, 0x2400, 0x2600 -> Kind.REFUSED;
-                    case 0x3b0d -> Kind.DESTINATION_FULL;
-                    case 0x3b0e -> Kind.SOURCE_EMPTY;
-                    default -> Kind.FAILED;
-                };
-            default -> Kind.FAILED;
-        };
-        // A deferred error must not pass for one of the outcomes that callers expect and go on from.
-        return !sense.deferred() || kind == Kind.MEDIUM_ERROR || kind == Kind.END_OF_MEDIUM ? kind : Kind.POSITION_LOST;
+        return new TapeException(SenseTable.of(sense), where, detail, sense);
     }
 
     public Kind kind() {
         return kind;
+    }
+
+    public Reaction reaction() {
+        return reaction;
     }
 
     public Optional<Sense> sense() {

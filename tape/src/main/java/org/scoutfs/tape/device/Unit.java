@@ -83,7 +83,9 @@ final class Unit {
                 case Result.CHECK_CONDITION -> {
                     Sense sense = Sense.parse(result.sense())
                             .orElseThrow(() -> failure(Kind.BAD_ANSWER, command, "a failure without valid sense data"));
-                    if (!isHarmlessAttention(sense) || ++attentions > MAX_ATTENTIONS) {
+                    if (sense.key() != Sense.Key.UNIT_ATTENTION
+                            || SenseTable.of(sense).reaction() != Reaction.REPEAT
+                            || ++attentions > MAX_ATTENTIONS) {
                         return executed(command, result, sense);
                     }
                 }
@@ -93,7 +95,7 @@ final class Unit {
                     }
                     pause();
                 }
-                case Result.RESERVATION_CONFLICT -> throw failure(Kind.BUSY, command, "reservation conflict");
+                case Result.RESERVATION_CONFLICT -> throw failure(Kind.RESERVED, command, "reservation conflict");
                 default -> throw failure(Kind.TRANSPORT, command, "status 0x%02x".formatted(result.status()));
             }
         }
@@ -135,26 +137,10 @@ final class Unit {
         return sense.code() == 0x0017 || sense.code() == 0x8282 || sense.asc() == 0x5d;
     }
 
-    /** Log parameters or the list of units have changed, or a TapeAlert flag was set. The command was not begun. */
-    private static boolean isHarmlessAttention(Sense sense) {
-        return sense.key() == Sense.Key.UNIT_ATTENTION
-                && !sense.deferred()
-                && (sense.code() == 0x2a02 || sense.code() == 0x3f0e || sense.asc() == 0x5d);
-    }
-
     static boolean isAttention(TapeException e) {
         return e.sense()
                 .filter(sense -> sense.key() == Sense.Key.UNIT_ATTENTION && !sense.deferred())
                 .isPresent();
-    }
-
-    /** Whether waiting will help: no cause given, becoming ready, an operation in progress, or still starting. */
-    static boolean isBecomingReady(TapeException e) {
-        return e.kind() == Kind.NOT_READY
-                && switch (e.sense().map(Sense::code).orElse(0)) {
-                    case 0x0400, 0x0401, 0x0404, 0x0407, 0x3e00 -> true;
-                    default -> false;
-                };
     }
 
     void pause(BooleanSupplier cancel) throws InterruptedIOException {

@@ -23,6 +23,12 @@ final class Bay {
     /** Empty also for a cartridge without one. */
     volatile String barcode = "";
 
+    /** Whether the library shows a cleaning cartridge in it. */
+    volatile boolean cleaning;
+
+    /** The last cartridge of which it could read nothing, unless it has read another one since; else empty. */
+    volatile String unreadable = "";
+
     /** Whether the cartridge has changed since TapeAlert was read. */
     boolean changed;
 
@@ -32,7 +38,7 @@ final class Bay {
     String claimedFor = "";
 
     boolean mounted;
-    long idleSinceNanos;
+    volatile long idleSinceNanos;
 
     /** Why it is out of service, until {@link #retryNanos}; else empty. */
     String problem = "";

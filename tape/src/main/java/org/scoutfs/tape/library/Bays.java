@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -31,6 +34,14 @@ final class Bays {
     final List<Request> queue = new ArrayList<>();
     final Stock stock = new Stock();
     final Alerts changerAlerts = new Alerts();
+    final Spellings spellings = new Spellings();
+
+    /** Whether the inventory has a barcode that is spelled otherwise now. */
+    final AtomicBoolean respelled = new AtomicBoolean();
+
+    /** By barcode, the drives in which its last mounts have met errors that no other drive has confirmed or refuted. */
+    final Map<String, List<Bay>> doubts = new HashMap<>();
+
     Set<String> drained = Set.of();
     long loads;
 
@@ -93,6 +104,11 @@ final class Bays {
                 lock.unlock();
             }
         }
+    }
+
+    void pause(long nanos, BooleanSupplier cancel) throws IOException {
+        long start = clock.nanoTime();
+        await(() -> clock.nanoTime() - start >= nanos, cancel);
     }
 
     void requireGoingOn(BooleanSupplier cancel) throws InterruptedIOException {

@@ -17,7 +17,7 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Identity;
 import org.scoutfs.tape.scsi.ScsiBus;
 
-/** Finds devices by their serial numbers, and closes all at the end. Safe for all threads. */
+/** Finds devices by their serial numbers, reserves the drives, and closes all at the end. Safe for all threads. */
 final class Devices {
     static final String CHANGER = "changer-";
     static final String DRIVE = "drive-";
@@ -34,9 +34,15 @@ final class Devices {
     /** What each name was when it was last opened. Devices of other programs are not opened again without need. */
     private final Map<String, Identity> known = new ConcurrentHashMap<>();
 
+    /** The further paths to the open devices, by name. They are held so that no other program uses them. */
+    private final Map<String, OpenDevice> spare = new ConcurrentHashMap<>();
+
+    private final boolean takesOver;
     private volatile boolean closed;
 
-    Devices(ScsiBus bus, HostClock clock) {
+    /** @param takesOver whether it takes the reservations of another host */
+    Devices(ScsiBus bus, HostClock clock, boolean takesOver) {
+        this.takesOver = takesOver;
         this.bus = bus;
         this.clock = clock;
     }
@@ -81,6 +87,11 @@ final class Devices {
     Found open(String id) throws IOException {
         searching.lock();
         try {
+            spare.forEach((name, path) -> {
+                if (hasId(name, id)) {
+                    path.close();
+                }
+            });
             List<String> names = new ArrayList<>(closedNames());
             names.sort(Comparator.comparing(name -> {
                 Identity identity = known.get(name);
@@ -90,6 +101,7 @@ final class Devices {
             for (String name : names) {
                 Found found = openIf(name, identity -> idOf(identity).equals(id), failures);
                 if (found != null) {
+                    holdOtherPaths();
                     return found;
                 }
             }
@@ -120,6 +132,56 @@ final class Devices {
         }
     }
 
+    /** Opens the further paths to the drives that are open. */
+    void holdOtherPaths() throws IOException {
+        searching.lock();
+        try {
+            for (String name : closedNames()) {
+                if (!known.containsKey(name) || isOpenDrive(name)) {
+                    try {
+                        OpenDevice path = identify(name).device();
+                        if (isOpenDrive(name)) {
+                            spare.put(name, path);
+                        } else {
+                            path.close();
+                        }
+                    } catch (InterruptedIOException e) {
+                        throw e;
+                    } catch (IOException _) {
+                        // The reservation still keeps its user from the tape.
+                    }
+                }
+            }
+        } finally {
+            searching.unlock();
+        }
+    }
+
+    /** Whether another name of the same drive is open. */
+    private boolean isOpenDrive(String name) {
+        Identity identity = known.get(name);
+        return identity != null
+                && identity.type() == Identity.Type.DRIVE
+                && !identity.serial().isEmpty()
+                && opened.keySet().stream().anyMatch(other -> !other.equals(name) && hasId(other, idOf(identity)));
+    }
+
+    private boolean hasId(String name, String id) {
+        Identity identity = known.get(name);
+        return identity != null && idOf(identity).equals(id);
+    }
+
+    /** The serial number of the only drive of this host; empty if it has several, or a device that cannot be asked. */
+    String onlyDrive() throws IOException {
+        Found _ = discover(_ -> false, new ArrayList<>());
+        List<String> serials = known.values().stream()
+                .filter(identity -> identity.type() == Identity.Type.DRIVE)
+                .map(Identity::serial)
+                .distinct()
+                .toList();
+        return serials.size() == 1 && known.keySet().containsAll(bus.names()) ? serials.getFirst() : "";
+    }
+
     void close() {
         closed = true;
         opened.values().forEach(OpenDevice::close);
@@ -129,6 +191,7 @@ final class Devices {
         List<String> names = bus.names();
         known.keySet().retainAll(names);
         opened.values().removeIf(OpenDevice::isClosed);
+        spare.values().removeIf(OpenDevice::isClosed);
         return names.stream().filter(name -> !opened.containsKey(name)).toList();
     }
 
@@ -136,6 +199,7 @@ final class Devices {
         try {
             Found found = identify(name);
             if (fits.test(found.identity())) {
+                reserve(found);
                 return found;
             }
             found.device().close();
@@ -147,9 +211,21 @@ final class Devices {
         return null;
     }
 
+    /** The reservation of a process that was killed belongs to one path, so the next one may work. */
+    private void reserve(Found found) throws IOException {
+        try {
+            if (found.identity().type() == Identity.Type.DRIVE) {
+                found.device().reserve(takesOver);
+            }
+        } catch (IOException e) {
+            found.device().close();
+            throw e;
+        }
+    }
+
     private Found identify(String name) throws IOException {
         requireOpen();
-        OpenDevice device = new OpenDevice(bus.open(name));
+        OpenDevice device = new OpenDevice(bus.open(name), clock);
         opened.put(name, device);
         try {
             requireOpen();

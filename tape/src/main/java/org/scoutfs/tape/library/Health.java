@@ -2,8 +2,11 @@ package org.scoutfs.tape.library;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.scoutfs.tape.device.Reaction;
 import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
@@ -32,24 +35,14 @@ final class Health {
         return why instanceof TapeException e && (e.kind() == Kind.TRANSPORT || e.kind() == Kind.BAD_ANSWER);
     }
 
-    /** Changers say so as an illegal request. */
-    static boolean isWrongMedium(TapeException e) {
-        return e.kind() == Kind.WRONG_MEDIUM
-                || e.sense().filter(sense -> sense.asc() == 0x30).isPresent();
-    }
-
-    /** Returns whether it counts against the drive's hardware. */
-    boolean failed(Bay bay, String barcode, TapeException e) {
-        boolean hardware = !isWrongMedium(e)
-                && switch (e.kind()) {
-                    case FAILED, NOT_READY, TRANSPORT, BAD_ANSWER, BUSY -> true;
-                    default -> false;
-                };
+    /** Counts a failure, and notes where the cartridge should not go next. */
+    void failed(Bay bay, String barcode, TapeException e) {
         bays.change(() -> {
-            if (isWrongMedium(e)) {
-                bay.refused.add(barcode);
-            } else if (hardware || e.kind() == Kind.MEDIUM_ERROR || e.kind() == Kind.POSITION_LOST) {
-                bay.errors++;
+            switch (e.kind()) {
+                case WRONG_MEDIUM -> bay.refused.add(barcode);
+                case RESERVED -> takeOut(bay, String.valueOf(e.getMessage()), REOPEN_NANOS);
+                case MEDIUM_ERROR, POSITION_LOST -> bay.errors++;
+                default -> bay.errors += e.reaction() == Reaction.DRIVE ? 1 : 0;
             }
             if (e.kind() == Kind.MEDIUM_ERROR || e.kind() == Kind.FAILED) {
                 bay.avoided.add(barcode);
@@ -60,7 +53,44 @@ final class Health {
                 }
             }
         });
-        return hardware;
+    }
+
+    /** Whether an error in this drive shows that the cartridge is damaged, and not that the drive is dirty. */
+    boolean settlesDamage(Bay bay, String barcode, boolean hasRead) {
+        return bays.read(() -> {
+            List<Bay> before = bays.doubts.getOrDefault(barcode, List.of());
+            if (bays.all.stream()
+                    .noneMatch(
+                            other -> !other.equals(bay) && bays.isUsable(other) && !other.refused.contains(barcode))) {
+                // The only drive is to blame if it cannot read a second cartridge either.
+                return hasRead || bay.unreadable.isEmpty() || bay.unreadable.equals(barcode);
+            }
+            return before.size() >= 2 || hasRead && before.stream().anyMatch(other -> !other.equals(bay));
+        });
+    }
+
+    /** A mount has ended with an error that may be the drive's. The next one takes another drive. */
+    void doubt(Bay bay, String barcode) {
+        bays.change(() -> {
+            List<Bay> before = bays.doubts.computeIfAbsent(barcode, _ -> new ArrayList<>());
+            before.add(bay);
+            if (before.size() > 2) {
+                before.removeFirst();
+            }
+        });
+    }
+
+    /** A mount has ended without doubts. If the cartridge has worked, the drives that failed with it are to blame. */
+    void settle(Bay bay, String barcode, boolean worked) {
+        List<Bay> before = bays.read(() -> Objects.requireNonNullElse(bays.doubts.remove(barcode), List.<Bay>of()));
+        for (Bay other : worked ? before.stream().distinct().toList() : List.<Bay>of()) {
+            if (!other.equals(bay)) {
+                strike(
+                        other,
+                        new IOException("it has failed with the cartridge " + barcode + ", which works in " + bay
+                                + "; clean it"));
+            }
+        }
     }
 
     /** The bay need not be claimed. */
@@ -88,14 +118,20 @@ final class Health {
         bays.change(() -> {
             bay.errors++;
             takeOut(bay, "cannot be emptied: " + why.getMessage(), unreachable ? REOPEN_NANOS : REST_NANOS);
-            if (!bay.barcode.isEmpty()) {
-                stick(bay.barcode, "it does not come out of " + bay + ": " + why.getMessage());
+            if (!bay.barcode.isEmpty() && !bay.cleaning) {
+                String text = "it does not come out of " + bay + ": " + why.getMessage();
+                logStuck(bay.barcode, text);
+                bays.stock.stickInDrive(bay.barcode, text, bays.clock.nanoTime() + REST_NANOS);
             }
         });
     }
 
-    void stuckInSlot(String barcode, IOException why) {
-        bays.change(() -> stick(barcode, String.valueOf(why.getMessage())));
+    void doesNotLoad(String barcode, IOException why) {
+        String text = "no drive loads it: " + why.getMessage();
+        bays.change(() -> {
+            logStuck(barcode, text);
+            bays.stock.setAside(barcode, text, bays.clock.nanoTime(), REST_NANOS);
+        });
     }
 
     void recovered(Bay bay) {
@@ -127,11 +163,10 @@ final class Health {
         }));
     }
 
-    private void stick(String barcode, String why) {
+    private void logStuck(String barcode, String why) {
         if (!bays.closed && !bays.stock.stuck().contains(barcode)) {
             bays.log("cartridge " + barcode + " is stuck: " + why);
         }
-        bays.stock.stick(barcode, why, bays.clock.nanoTime() + REST_NANOS);
     }
 
     private void takeOut(Bay bay, String why, long nanos) {

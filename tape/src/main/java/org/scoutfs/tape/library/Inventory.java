@@ -21,6 +21,13 @@ record Inventory(List<Element> elements) {
         return elements.stream().filter(element -> element.type() == type).toList();
     }
 
+    /** The same with one element changed. */
+    Inventory with(Element changed) {
+        return new Inventory(elements.stream()
+                .map(element -> element.address() == changed.address() ? changed : element)
+                .toList());
+    }
+
     Optional<Element> elementOf(Bay bay) {
         return Changer.elementOf(bay.identity, of(Element.Type.DRIVE));
     }

@@ -25,8 +25,8 @@ public final class Library implements AutoCloseable {
     private final Loader loader;
     private final Poller poller;
 
-    private Library(ScsiBus bus, String id, Host host, Consumer<String> log) {
-        devices = new Devices(bus, host.clock());
+    private Library(ScsiBus bus, String id, Host host, Consumer<String> log, boolean takesOver) {
+        devices = new Devices(bus, host.clock(), takesOver);
         bays = new Bays(host.clock(), log);
         loader = id.startsWith(Devices.CHANGER) ? new Robot(id, devices, bays) : new Operator(id, devices, bays);
         poller = new Poller(bays, loader, host);
@@ -40,13 +40,58 @@ public final class Library implements AutoCloseable {
     public static String find(ScsiBus bus, @Nullable String device) throws IOException {
         // The clock matters only for a device that answers BUSY.
         try (SystemHost host = new SystemHost()) {
-            return new Devices(bus, host.clock()).choose(device);
+            return new Devices(bus, host.clock(), false).choose(device);
         }
     }
 
     /** Touches no device yet. Devices are opened at first use, and again after they have failed or vanished. */
     public static Library open(ScsiBus bus, String id, Host host, Consumer<String> log) {
-        return new Library(bus, id, host, log);
+        return new Library(bus, id, host, log, false);
+    }
+
+    /**
+     * Checks that this host can reserve a drive of a library, and leaves them all free.
+     *
+     * @param takesOver whether it ends the reservations of another host
+     */
+    public static void claim(ScsiBus bus, String id, Host host, boolean takesOver) throws IOException {
+        try (Library library = new Library(bus, id, host, _ -> {}, takesOver)) {
+            if (library.drives() == 0) {
+                throw new IOException(library.state().problem());
+            }
+        }
+    }
+
+    /** From now on a cartridge has this barcode, also if the library reports it with or without its media id. */
+    public void spell(String barcode) {
+        bays.spellings.add(barcode);
+        if (bays.read(() -> bays.stock.hasOtherSpelling(barcode))) {
+            bays.respelled.set(true);
+            bays.known = false;
+        }
+    }
+
+    /** The idle time of a cartridge begins anew, if it is in a drive. Each load wears it. */
+    public void keepLoaded(String barcode) {
+        if (hasRobot()) {
+            bays.all.stream()
+                    .filter(bay -> bay.barcode.equals(barcode))
+                    .forEach(bay -> bay.idleSinceNanos = bays.clock.nanoTime());
+        }
+    }
+
+    /** Why a cartridge cannot be mounted, unless it only has to be inserted; else empty. No device is asked. */
+    public String obstacle(String barcode) {
+        return bays.read(() -> !bays.known
+                ? bays.state().problem()
+                : bays.stock.stuck().contains(barcode)
+                        ? String.valueOf(bays.stock.absent(barcode).getMessage())
+                        : "");
+    }
+
+    /** Cartridges that did not load may be tried again at once. */
+    public void retryStuck() {
+        bays.change(bays.stock::retryAll);
     }
 
     public boolean hasRobot() {
@@ -57,6 +102,21 @@ public final class Library implements AutoCloseable {
     public int drives() throws IOException {
         refreshUnless(bays.known, Loader.NEVER);
         return bays.usable();
+    }
+
+    /** How many drives long work may use. An eighth of them, and at least one of several, stay for recalls. */
+    public int drivesForWork() {
+        int usable = bays.usable();
+        return Math.max(1, usable - Math.ceilDiv(usable, 8));
+    }
+
+    /** Whether further long work would get a drive at once, and leave those for recalls. No device is asked. */
+    public boolean hasDriveForWork() {
+        return bays.read(() -> bays.queue.isEmpty()
+                && bays.all.stream()
+                                .filter(bay -> bay.claimed && bays.isUsable(bay))
+                                .count()
+                        < drivesForWork());
     }
 
     /** The data cartridges that can be mounted without a person, sorted, as of the last inventory. */
@@ -123,6 +183,7 @@ public final class Library implements AutoCloseable {
     /** Reads the inventory anew, moves all from mail slots to free slots, and returns their barcodes. */
     public List<String> importAll() throws IOException {
         poller.begin();
+        retryStuck();
         return loader.takeIn(false);
     }
 

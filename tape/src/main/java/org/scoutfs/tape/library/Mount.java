@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.tape.device.Drive;
+import org.scoutfs.tape.device.Reaction;
 import org.scoutfs.tape.device.TapeException;
 
 /** A cartridge in a drive that is the holder's alone until it closes this. The position of the tape is unknown. */
@@ -21,6 +22,10 @@ public final class Mount implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable TapeException hardwareFailure;
     private volatile boolean reopens;
+    private volatile boolean hasFailed;
+    private volatile boolean hasRead;
+    private volatile boolean doubted;
+    private volatile boolean damaged;
 
     Mount(Bays bays, Loader loader, Request.Claim claim) throws IOException {
         this.bays = bays;
@@ -54,7 +59,10 @@ public final class Mount implements AutoCloseable {
     public void failed(IOException why) {
         for (Throwable cause = why; cause != null && !closed.get(); cause = cause.getCause()) {
             if (cause instanceof TapeException e) {
-                if (health.failed(bay, barcode, e)) {
+                health.failed(bay, barcode, e);
+                hasFailed = true;
+                doubted |= e.kind() == TapeException.Kind.MEDIUM_ERROR;
+                if (e.reaction() == Reaction.DRIVE) {
                     hardwareFailure = e;
                 }
                 if (Health.needsReopening(e)) {
@@ -63,6 +71,25 @@ public final class Mount implements AutoCloseable {
                 return;
             }
         }
+    }
+
+    /** The holder has read something from the tape, so the drive can read. */
+    public void noteRead() {
+        hasRead = true;
+        bay.unreadable = "";
+    }
+
+    /**
+     * The holder cannot read a spot of the tape. Returns whether the cartridge is to blame. If not, the holder ends
+     * this mount, and the next one of this cartridge takes another drive.
+     */
+    public boolean confirmsDamage() {
+        damaged = damaged || health.settlesDamage(bay, barcode, hasRead);
+        doubted = true;
+        if (!hasRead && bay.unreadable.isEmpty()) {
+            bay.unreadable = barcode;
+        }
+        return damaged;
     }
 
     /** Reads TapeAlert. The cartridge stays loaded. */
@@ -83,9 +110,14 @@ public final class Mount implements AutoCloseable {
             if (failure != null) {
                 health.strike(bay, failure);
             }
+            if (doubted && !damaged) {
+                health.doubt(bay, barcode);
+            } else if (damaged || !hasFailed) {
+                health.settle(bay, barcode, !damaged);
+            }
         } finally {
             bays.change(() -> {
-                if (failure == null) {
+                if (failure == null && !doubted) {
                     bay.strikes = 0;
                 }
                 bay.idleSinceNanos = bays.clock.nanoTime();

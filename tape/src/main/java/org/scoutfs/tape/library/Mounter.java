@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.device.Reaction;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Request.Claim;
 import org.scoutfs.tape.library.Request.Goal;
@@ -111,9 +112,28 @@ final class Mounter {
                             .forEach(request.excluded(barcode)::add);
                 }
             }
+            barcodes.forEach(barcode -> excludeDoubted(request, barcode));
             bays.queue.add(request);
         });
         return request;
+    }
+
+    /** Under the lock. The drive of its last error is left out, as long as the others are enough for the request. */
+    private void excludeDoubted(Request request, String barcode) {
+        List<Bay> doubted = bays.doubts.get(barcode);
+        if (doubted == null || request.goal != Goal.MOUNT) {
+            return;
+        }
+        List<Bay> excluded = request.excluded(barcode);
+        excluded.add(doubted.getLast());
+        long drives = request.barcodes.stream()
+                .flatMap(one -> bays.dispatch().candidates(request, one).stream())
+                .distinct()
+                .count();
+        if (drives < request.barcodes.size()
+                || bays.dispatch().candidates(request, barcode).isEmpty()) {
+            excluded.removeLast();
+        }
     }
 
     /** Under the lock. Throws if waiting cannot help. */
@@ -159,14 +179,14 @@ final class Mounter {
                 .orElse(null);
     }
 
-    /** A cartridge that the robot gets into no drive is stuck. */
+    /** A cartridge that no drive loads is stuck. */
     private IOException blameCartridge(Request request, IOException e) {
         for (String barcode : request.barcodes) {
-            if (e instanceof MoveException
-                    && e.equals(lastFailure(barcode))
-                    && e.getCause() instanceof TapeException cause
-                    && !Health.isWrongMedium(cause)) {
-                health.stuckInSlot(barcode, e);
+            boolean blamed = e instanceof TapeException drive
+                    ? drive.reaction() == Reaction.CARTRIDGE
+                    : e.getCause() instanceof TapeException robot && robot.reaction() != Reaction.WAIT;
+            if (blamed && e.equals(lastFailure(barcode)) && !barcode.isEmpty()) {
+                health.doesNotLoad(barcode, e);
                 return bays.read(() -> bays.stock.absent(barcode));
             }
         }
@@ -202,6 +222,8 @@ final class Mounter {
                 return false;
             }
             try {
+                // A drive forgets its reservation when it loses power.
+                bay.device().reserve(false);
                 if (loader.load(bay, claim.barcode(), cancel)) {
                     return true;
                 }
@@ -235,6 +257,7 @@ final class Mounter {
             for (Claim claim : request.claims) {
                 claim.bay().mounted = true;
                 claim.bay().refused.remove(claim.barcode());
+                bays.stock.loaded(claim.barcode());
             }
             request.claims.clear();
             bays.queue.remove(request);

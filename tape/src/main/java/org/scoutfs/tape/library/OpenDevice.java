@@ -5,6 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.Reservation;
 import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.scsi.Sense;
 
@@ -17,8 +19,18 @@ final class OpenDevice implements ScsiDevice {
     /** One for being open, and one for the command in flight. */
     private final AtomicInteger uses = new AtomicInteger(1);
 
-    OpenDevice(ScsiDevice device) {
+    private final HostClock clock;
+    private volatile boolean reserved;
+
+    OpenDevice(ScsiDevice device, HostClock clock) {
         this.device = device;
+        this.clock = clock;
+    }
+
+    /** Reserves a drive until this is closed. */
+    void reserve(boolean takesOver) throws IOException {
+        Reservation reservation = new Reservation(this, clock);
+        reserved = takesOver ? reservation.takeOver() : reservation.take();
     }
 
     /** Whether it was opened or reset, or its cartridges may have changed, since the last call. */
@@ -72,8 +84,10 @@ final class OpenDevice implements ScsiDevice {
 
     private void release() {
         if (uses.decrementAndGet() == 0) {
-            try {
-                device.close();
+            try (device) {
+                if (reserved) {
+                    new Reservation(device, clock).release();
+                }
             } catch (IOException _) {
                 // Closing writes nothing, so nothing is lost.
             }

@@ -155,7 +155,7 @@ final class Operator implements Loader {
                     publish(bay, false, "");
                 }
                 // Blank, foreign or unreadable. Reading it again with each poll would only wear it.
-                case END_OF_DATA, BLOCK_TOO_LONG, MEDIUM_ERROR, WRONG_MEDIUM -> {
+                case END_OF_DATA, BLOCK_TOO_LONG, MEDIUM_ERROR, WRONG_MEDIUM, LOAD_FAILED -> {
                     unread = false;
                     publish(bay, true, "");
                 }

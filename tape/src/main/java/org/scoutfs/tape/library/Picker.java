@@ -10,11 +10,19 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.tape.device.Changer;
 import org.scoutfs.tape.device.Element;
 import org.scoutfs.tape.device.Identity;
+import org.scoutfs.tape.device.Reaction;
 import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.device.TapeException;
 
-/** The changer, for one thread at a time. It keeps the inventory, and reads it anew after each move. */
+/**
+ * The changer, for one thread at a time. It keeps the inventory. After a move it reads the element that has got the
+ * cartridge, and after a failure all of them.
+ */
 final class Picker {
+    /** How long a cleaning may take. Oracle gives a little over five minutes. */
+    static final long WAIT_NANOS = Duration.ofMinutes(15).toNanos();
+
+    private static final long WAIT_POLL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long WANTED_AGE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final long MAX_AGE_NANOS = Duration.ofMinutes(15).toNanos();
 
@@ -63,8 +71,10 @@ final class Picker {
         takeTurn(cancel);
         try {
             TapeException failure = null;
+            long start = bays.clock.nanoTime();
             for (int attempt = 0; ; attempt++) {
-                Move move = plan.next(current(cancel));
+                Inventory before = current(cancel);
+                Move move = plan.next(before);
                 if (move == null) {
                     return;
                 }
@@ -74,7 +84,13 @@ final class Picker {
                 if (attempt == Health.ATTEMPTS) {
                     throw new IOException(id + " reports moves that its inventory does not show; check its panel");
                 }
-                failure = tryMove(move);
+                failure = tryMove(before, move);
+                if (failure != null
+                        && failure.reaction() == Reaction.WAIT
+                        && bays.clock.nanoTime() - start < WAIT_NANOS) {
+                    bays.pause(WAIT_POLL_NANOS, cancel);
+                    attempt--;
+                }
             }
         } finally {
             endTurn();
@@ -88,11 +104,18 @@ final class Picker {
         };
     }
 
-    private @Nullable TapeException tryMove(Move move) throws IOException {
+    private @Nullable TapeException tryMove(Inventory before, Move move) throws IOException {
         inventory = null;
         OpenDevice open = open();
         try {
-            new Changer(open, bays.clock).move(move.from.address(), move.to.address());
+            Changer changer = new Changer(open, bays.clock);
+            changer.move(move.from.address(), move.to.address());
+            Element target = spelled(changer.reread(move.to));
+            if (target.full() && target.barcode().equals(move.from.barcode())) {
+                Inventory after = before.with(move.from.emptied()).with(target);
+                publish(after, "");
+                inventory = after;
+            }
             return null;
         } catch (TapeException e) {
             if (Health.needsReopening(e)) {
@@ -131,17 +154,36 @@ final class Picker {
         Changer changer = new Changer(open, bays.clock);
         changer.awaitReady(cancel);
         long maxAge = bays.wanted().isEmpty() ? MAX_AGE_NANOS : WANTED_AGE_NANOS;
-        if (!open.takeDisturbed() && inventory != null && bays.clock.nanoTime() - readNanos < maxAge) {
+        boolean respelled = bays.respelled.getAndSet(false);
+        if (!open.takeDisturbed() && !respelled && inventory != null && bays.clock.nanoTime() - readNanos < maxAge) {
             return inventory;
         }
         inventory = null;
-        Inventory read = new Inventory(changer.elements());
+        Inventory read = withOnlyDrive(
+                new Inventory(changer.elements().stream().map(this::spelled).toList()));
         List<TapeAlert> alerts = changer.alerts().orElse(List.of());
         readNanos = bays.clock.nanoTime();
         bays.change(() -> bays.changerAlerts.add(alerts, readNanos, alert -> bays.log(id + ": TapeAlert " + alert)));
         publish(read, bays.all.isEmpty() ? findDrives(read) : "");
         inventory = read;
         return read;
+    }
+
+    private Element spelled(Element element) {
+        return element.full() ? element.withBarcode(bays.spellings.of(element.barcode())) : element;
+    }
+
+    /** A library need not name its drive if it has only one, and so has this host. */
+    private Inventory withOnlyDrive(Inventory read) throws IOException {
+        List<Element> drives = read.of(Element.Type.DRIVE);
+        if (drives.size() != 1 || !drives.getFirst().identifier().isEmpty()) {
+            return read;
+        }
+        return read.with(drives.getFirst()
+                .withIdentifier(
+                        bays.all.isEmpty()
+                                ? devices.onlyDrive()
+                                : bays.all.getFirst().serial()));
     }
 
     private OpenDevice open() throws IOException {
@@ -167,10 +209,13 @@ final class Picker {
             });
         }
         if (!bays.all.isEmpty()) {
+            devices.holdOtherPaths();
             return "";
         }
         return drives.stream().allMatch(drive -> drive.identifier().isEmpty())
-                ? id + " does not report the serial numbers of its drives; turn that on at its panel"
+                ? id
+                        + " does not report the serial numbers of its drives; turn that on at its panel. If it cannot,"
+                        + " give it a single drive, and this host no other"
                 : "this host has none of the drives of " + id + "; "
                         + (failures.isEmpty() ? "check their power and cables" : String.join("; ", failures));
     }
@@ -202,7 +247,8 @@ final class Picker {
     private void show(Inventory now, Bay bay) {
         Element element = now.elementOf(bay).orElse(null);
         bays.holds(bay, element != null && element.full(), element == null ? "" : element.barcode());
-        if (element != null && element.cleaning()) {
+        bay.cleaning = element != null && element.cleaning();
+        if (bay.cleaning) {
             bay.alerts.cleaned();
         }
     }

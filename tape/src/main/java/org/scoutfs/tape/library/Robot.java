@@ -17,6 +17,8 @@ final class Robot implements Loader {
     private static final long IDLE_NANOS = Duration.ofMinutes(10).toNanos();
     private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final long CLEANING_POLL_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final Bays bays;
     private final Picker picker;
 
@@ -64,6 +66,10 @@ final class Robot implements Loader {
 
     @Override
     public void empty(Bay bay, BooleanSupplier cancel) throws IOException {
+        if (bay.cleaning) {
+            awaitCleaning(bay, cancel);
+            return;
+        }
         try {
             bay.drive().unload();
         } catch (TapeException e) {
@@ -72,6 +78,17 @@ final class Robot implements Loader {
             }
         }
         picker.move(inventory -> toSlot(inventory, elementOf(inventory, bay)), cancel);
+    }
+
+    /** The library takes its cleaning cartridge out itself. */
+    private void awaitCleaning(Bay bay, BooleanSupplier cancel) throws IOException {
+        for (long start = bays.clock.nanoTime(); bay.cleaning; picker.refresh(true, cancel)) {
+            if (bays.clock.nanoTime() - start >= Picker.WAIT_NANOS) {
+                throw new MoveException("the cleaning cartridge " + bay.barcode
+                        + " stays in it; move that to its slot at the library's panel");
+            }
+            bays.pause(CLEANING_POLL_NANOS, cancel);
+        }
     }
 
     @Override

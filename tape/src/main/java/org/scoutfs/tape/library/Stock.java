@@ -2,6 +2,7 @@ package org.scoutfs.tape.library;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +14,14 @@ import org.scoutfs.libc.ShownText;
 final class Stock {
     private static final long WANTED_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private record Stuck(String why, long retryNanos) {}
+    /** The rest of a cartridge doubles so often, which makes it about a day. */
+    private static final int MAX_DOUBLINGS = 7;
+
+    /** @param inDrive whether it does not come out of a drive; else it does not load */
+    private record Stuck(String why, long retryNanos, boolean inDrive) {}
+
+    /** @param goodLoads of all cartridges, when it last failed */
+    private record LoadFailures(int doublings, long goodLoads) {}
 
     List<String> inMailSlots = List.of();
     List<LeftOut> leftOut = List.of();
@@ -28,6 +36,8 @@ final class Stock {
 
     private final Map<String, Stuck> stuck = new TreeMap<>();
     private final Map<String, Long> wantedNanos = new TreeMap<>();
+    private final Map<String, LoadFailures> loadFailures = new HashMap<>();
+    private long goodLoads;
     private Set<String> found = Set.of();
     private Set<String> present = Set.of();
 
@@ -39,16 +49,46 @@ final class Stock {
     void found(Set<String> barcodes) {
         found = barcodes;
         stuck.keySet().retainAll(barcodes);
+        loadFailures.keySet().retainAll(barcodes);
         renew();
     }
 
-    void stick(String barcode, String why, long retryNanos) {
-        stuck.put(barcode, new Stuck(why, retryNanos));
+    boolean hasOtherSpelling(String barcode) {
+        return !found.contains(barcode) && found.stream().anyMatch(other -> Spellings.match(other, barcode));
+    }
+
+    void stickInDrive(String barcode, String why, long retryNanos) {
+        stuck.put(barcode, new Stuck(why, retryNanos, true));
         renew();
     }
 
+    /**
+     * Such a cartridge may harm each drive that it visits. It rests longer each time, if others have loaded in between.
+     */
+    void setAside(String barcode, String why, long now, long restNanos) {
+        LoadFailures before = loadFailures.get(barcode);
+        int doublings =
+                before == null ? 0 : Math.min(MAX_DOUBLINGS, before.doublings + (before.goodLoads < goodLoads ? 1 : 0));
+        loadFailures.put(barcode, new LoadFailures(doublings, goodLoads));
+        stuck.put(barcode, new Stuck(why, now + (restNanos << doublings), false));
+        renew();
+    }
+
+    void loaded(String barcode) {
+        goodLoads++;
+        loadFailures.remove(barcode);
+    }
+
+    /** It has come out of its drive. */
     void unstick(String barcode) {
-        stuck.remove(barcode);
+        if (stuck.containsKey(barcode) && stuck.get(barcode).inDrive) {
+            stuck.remove(barcode);
+            renew();
+        }
+    }
+
+    void retryAll() {
+        stuck.values().removeIf(one -> !one.inDrive);
         renew();
     }
 

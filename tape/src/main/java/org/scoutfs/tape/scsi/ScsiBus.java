@@ -6,6 +6,9 @@ import java.util.ServiceLoader;
 
 /** The one way to find devices. Safe for all threads. */
 public interface ScsiBus {
+    /** The advice for a device that is open. */
+    String IN_USE = "stop the program that uses it. A library serves one volume: partition it for a second one";
+
     /** The tape drives and changers, without opening one. A name may be another device's after a reboot. */
     List<String> names() throws IOException;
 

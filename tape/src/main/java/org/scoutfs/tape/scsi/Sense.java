@@ -96,16 +96,16 @@ public record Sense(
         return code >> 8;
     }
 
-    /** As makers' manuals list it: {@code medium error, sense 3/11/00}. */
-    @Override
+    /** Key, code and qualifier as makers' manuals list them: {@code 3/11/00}. */
     @SuppressWarnings("EnumOrdinal") // the numbers of the standard
+    public String number() {
+        return "%X/%02X/%02X".formatted(key.ordinal(), asc(), code & 0xff);
+    }
+
+    /** As in {@code medium error, sense 3/11/00}. */
+    @Override
     public String toString() {
-        return "%s%s, sense %X/%02X/%02X"
-                .formatted(
-                        deferred ? "deferred " : "",
-                        key.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        key.ordinal(),
-                        asc(),
-                        code & 0xff);
+        return (deferred ? "deferred " : "")
+                + key.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ", sense " + number();
     }
 }

@@ -88,12 +88,26 @@ public final class SgDevice implements ScsiDevice {
         try {
             Optional<Path> tape = SgNodes.tapeNodeOf(minor(path));
             if (tape.isPresent()) {
-                device.tapeFd = openNode(tape.get(), O_RDONLY);
+                device.hold(tape.get());
             }
             return device;
         } catch (FsException | IOException | RuntimeException e) {
             device.close();
             throw e;
+        }
+    }
+
+    /**
+     * The st driver also refuses a drive that is reserved or has a bad cartridge. Such a one is still needed to unload
+     * it.
+     */
+    private void hold(Path tapeNode) throws FsException {
+        try {
+            tapeFd = openNode(tapeNode, O_RDONLY);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EIO) {
+                throw e;
+            }
         }
     }
 
@@ -121,7 +135,7 @@ public final class SgDevice implements ScsiDevice {
         }
         Errno errno = Errno.of(-fd);
         String advice = switch (errno) {
-            case EBUSY -> "; stop the program that uses it";
+            case EBUSY -> "; " + ScsiBus.IN_USE;
             case EACCES, EPERM -> "; run as root";
             default -> "";
         };

@@ -136,8 +136,8 @@ class AppendTest {
             assertThat(bench.confirmed).isEmpty();
             appender.confirm();
             assertThat(bench.confirmed).hasSize(3);
-            bench.device.failAfter(0, Fault.POWER_FAILURE);
             appender.add(MadeFile.of(9, "f", 1).transfer());
+            bench.device.failAfter(0, Fault.POWER_FAILURE);
             assertThatThrownBy(appender::confirm).isInstanceOf(TapeException.class);
             assertThatThrownBy(appender::confirm).isInstanceOf(IllegalStateException.class);
         }
@@ -236,5 +236,21 @@ class AppendTest {
         file.bytes[20_000]++;
         assertThatThrownBy(() -> Transfer.resume(file, first, new Address("A", 1, 1, 0)))
                 .hasMessageContaining("part 9 of large is not what");
+    }
+
+    @Test
+    void aPieceThatPassesThePhysicalEndCostsNoOther() throws IOException {
+        Bench small = new Bench(host, Timing.NONE, new SimulatedCartridge("T00002L9", 4 << 20, (4 << 20) + (64 << 10)))
+                .label();
+        try (Appender appender = small.append(new Limits(64 << 10, 4 << 20, 1L << 30, 1L << 30, 3))) {
+            appender.add(MadeFile.of(1, "first", 3 << 20).transfer());
+            assertThatThrownBy(
+                            () -> appender.add(MadeFile.of(2, "second", 3 << 20).transfer()))
+                    .hasMessageContaining("full");
+        }
+        assertThat(small.confirmed)
+                .flatMap(Archive::members)
+                .map(member -> member.file().inode())
+                .containsExactly(1L);
     }
 }

@@ -21,7 +21,7 @@ class ManualCommandsTest {
                 (blocks[1] + blocks[3]).lines().filter(line -> !line.isEmpty()).toList();
         Label label = new Label("store", "A", 1, Label.DEFAULT_BLOCK_BYTES, new WallTime(0, 0));
 
-        assertThat(commands).hasSize(4);
+        assertThat(commands).hasSize(3);
         assertThat(new String(label.block(), US_ASCII).lines().map(String::strip))
                 .containsAll(commands);
     }

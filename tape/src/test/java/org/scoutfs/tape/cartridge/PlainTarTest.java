@@ -9,10 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.host.TestHost;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.testing.Needs;
@@ -31,7 +34,7 @@ class PlainTarTest {
 
     @BeforeEach
     void label() throws IOException {
-        Needs.programs("tar", "sha256sum", "find");
+        Needs.programs("tar", "sha256sum", "find", "awk");
         into = Files.createDirectories(outer.resolve("a/b"));
         bench.label();
     }
@@ -73,14 +76,12 @@ class PlainTarTest {
             assertThat(succeed(file == 0 ? "tar -xf \"$TAPE\"" : command("tar")))
                     .isEmpty();
         }
-        if (Files.exists(into.resolve("pieces"))) {
-            assertThat(succeed(command("find pieces"))).isEmpty();
-        }
+
         assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
     }
 
     private void assertSumsPass() throws Exception {
-        assertThat(succeed(command("find scoutfs"))).isEmpty();
+        assertThat(succeed(command("find scoutfs"))).endsWith("All files that have a sum are right.\n");
     }
 
     @Test
@@ -168,6 +169,61 @@ class PlainTarTest {
         bench.assertHas(files);
     }
 
+    private static MadeFile version(long inode, long version, String path, int size) {
+        byte[] bytes = new byte[size];
+        new Random(100 * inode + version).nextBytes(bytes);
+        return new MadeFile(
+                new SourceFile(
+                        SourceFile.Kind.USER,
+                        BytePath.of(path),
+                        inode,
+                        version,
+                        size,
+                        0,
+                        0,
+                        0600,
+                        MadeFile.TIME,
+                        MadeFile.TIME),
+                bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesTheLatestVersionInAnyOrder(boolean backwards) throws Exception {
+        bench.write(List.of(
+                version(1, 9, "shrinks", 40_000),
+                version(2, 9, "grows", 100),
+                version(3, 9, "large", 50_000),
+                version(4, 9, "new\nline", 100),
+                version(5, 9, "replaced", 100),
+                version(6, 9, "fails", 100)));
+        List<MadeFile> latest = List.of(
+                version(1, 10, "shrinks", 100),
+                version(2, 10, "grows", 40_000),
+                version(3, 10, "large", 40_000),
+                version(4, 10, "new\nline", 100),
+                version(7, 1, "replaced", 100),
+                version(6, 9, "fails", 100));
+        bench.write(latest.subList(0, 5));
+        MadeFile changing = version(6, 10, "fails", 100);
+        changing.changed = true;
+        bench.write(List.of(changing));
+
+        int archives = bench.tape.filemarks() - 1;
+        for (int step = 0; step <= archives; step++) {
+            Files.write(outer.resolve("tape"), bench.tape.tapeFile(backwards && step > 0 ? archives + 1 - step : step));
+            succeed(step == 0 ? "tar -xf \"$TAPE\"" : command("tar"));
+        }
+
+        assertSumsPass();
+        for (MadeFile file : latest) {
+            assertThat(into.resolve("files/" + file.file.path().latin1())).hasBinaryContent(file.bytes);
+        }
+        succeed("echo >> pieces/3.10/files/large/00000001");
+        assertThat(run(command("find scoutfs")).output().lines().filter(line -> line.contains(": FAILED")))
+                .containsExactly("files/large: FAILED");
+    }
+
     @Test
     void aTerabyteOfHolesCostsNothing() throws Exception {
         long size = 1L << 40;
@@ -214,12 +270,12 @@ class PlainTarTest {
         extract();
         Ran check = run(command("find scoutfs"));
         assertThat(check.status()).isNotZero();
-        assertThat(check.output().lines().filter(line -> line.endsWith("FAILED")))
+        assertThat(check.output().lines().filter(line -> line.contains(": FAILED")))
                 .containsExactlyInAnyOrder(
                         "files/changed: FAILED",
                         "files/shrunk: FAILED",
                         "files/failed: FAILED",
-                        "files/pieces: FAILED");
+                        "files/pieces: FAILED open or read");
         assertThat(into.resolve("files/failed")).hasBinaryContent(new byte[9000]);
         assertThat(bench.confirmed.stream().flatMap(archive -> archive.members().stream()))
                 .filteredOn(Member::isVoid)

@@ -121,8 +121,8 @@ class ReadTest {
     @Test
     void aBadBlockCostsOnlyWhatIsInIt() throws IOException {
         List<MadeFile> files = bench.label().writeArchives(2);
-        bench.tape.damage(bench.confirmed.get(0).place().position());
-        bench.tape.damage(bench.confirmed.get(1).place().position() + 1);
+        bench.tape.damage(bench.confirmed.get(0).place().position() + 1);
+        bench.tape.damage(bench.confirmed.get(1).place().position());
         for (int i = 0; i < 4; i += 2) {
             List<MadeFile> lost = List.of(files.get(i));
             bench.assertHas(List.of(files.get(i + 1)));

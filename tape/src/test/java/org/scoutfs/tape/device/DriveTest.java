@@ -67,7 +67,7 @@ class DriveTest {
                 Map.entry(REFUSED, Kind.REFUSED),
                 Map.entry(status(0x00), Kind.BAD_ANSWER),
                 Map.entry(status(0x02), Kind.BAD_ANSWER),
-                Map.entry(status(0x18), Kind.BUSY),
+                Map.entry(status(0x18), Kind.RESERVED),
                 Map.entry(status(0x40), Kind.TRANSPORT),
                 Map.entry(lost, Kind.TRANSPORT))) {
             drive.rewind();

@@ -124,7 +124,7 @@ class SimulatedLibraryTest {
                     .containsExactly(Written.OK, Written.OK, Written.EARLY_WARNING, Written.EARLY_WARNING);
             assertFails(Kind.END_OF_MEDIUM, () -> drive.write(block));
             small.setStuck(true);
-            assertFails(Kind.MEDIUM_ERROR, drive::unload);
+            assertFails(Kind.LOAD_FAILED, drive::unload);
             small.setStuck(false);
             drive.unload();
             small.setStuck(true);

@@ -1,22 +1,34 @@
 package org.scoutfs.archive.tape.agent;
 
+import java.io.IOException;
 import java.util.Map;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
 import org.scoutfs.archive.tape.jobs.RebuildJob;
 import org.scoutfs.archive.tape.jobs.TapeJob;
 import org.scoutfs.archive.tape.repack.CartridgeCheck;
+import org.scoutfs.archive.tape.repack.CartridgeUse;
 import org.scoutfs.archive.tape.repack.Losses;
 import org.scoutfs.archive.tape.repack.Repack;
 
 /** What commands can ask of the process with the tape drives. */
 public final class JobKinds {
+    /** Only an agent can do this one. */
+    public static final String WRITE = "write";
+
     /** By their names in requests. */
     public static final Map<String, TapeJob> ALL = Map.ofEntries(
             Map.entry(LabelJob.KIND, LabelJob::run),
             Map.entry(RebuildJob.KIND, RebuildJob::run),
             Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
             Map.entry(Repack.KIND, Repack::run),
+            Map.entry(CartridgeUse.OPEN, CartridgeUse::open),
+            Map.entry(CartridgeUse.CLOSE, CartridgeUse::close),
+            Map.entry(CartridgeUse.DISABLE, CartridgeUse::disable),
+            Map.entry(WRITE, _ -> {
+                throw new IOException(
+                        "no agent runs, so no file waits for tape: start it, or run 'scoutfs archive run --once'");
+            }),
             Map.entry(Losses.LOSE, Losses::lose),
             Map.entry(Losses.UNDO, Losses::undo),
             Map.entry(LibraryJobs.IMPORT, LibraryJobs::takeIn),

@@ -46,6 +46,7 @@ final class LibraryWatch {
         Set<String> present = Set.copyOf(state.barcodes());
         Set<String> suspect = records.damaged();
         suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.SUSPECT));
+        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.DISABLED));
         long free = all.stream()
                 .filter(record -> record.isEmpty() && record.state() == CartridgeRecord.State.OPEN)
                 .filter(record -> present.contains(record.barcode())

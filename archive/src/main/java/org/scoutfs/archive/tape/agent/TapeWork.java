@@ -2,7 +2,9 @@ package org.scoutfs.archive.tape.agent;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +30,7 @@ import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.jobs.JobRunner;
 import org.scoutfs.archive.tape.jobs.JobSite;
+import org.scoutfs.archive.tape.jobs.TapeJob;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.recall.TapeOrder;
 import org.scoutfs.archive.tape.recall.TapeRecalls;
@@ -48,6 +51,9 @@ import org.scoutfs.tape.library.Library;
 public final class TapeWork implements Devices {
     private static final long POLL_MS = 1000;
 
+    /** Between two polls of the stores that other processes serve. Requests to buckets are billed. */
+    private static final long OTHERS_MS = 30_000;
+
     private final Staging staging;
     private final List<ArchiveStore> stores;
     private final Host host;
@@ -60,6 +66,9 @@ public final class TapeWork implements Devices {
     private final List<Writer> writers = new ArrayList<>();
     private final boolean hasDrives;
     private final boolean once;
+
+    /** The stores of another volume, as for a drill, whose own agent runs and so has the drives. */
+    private final Set<ArchiveStore> servedByOwner = ConcurrentHashMap.newKeySet();
 
     /** The writers whose threads are in a turn. */
     private final Set<Writer> turning = ConcurrentHashMap.newKeySet();
@@ -85,9 +94,29 @@ public final class TapeWork implements Devices {
         this.pollMs = Math.min(POLL_MS, 10 * options.pollMs());
         this.once = options.once();
         this.hasDrives = stores.stream().anyMatch(libraries::has);
-        this.order = new TapeOrder(staging.clock(), libraries::has);
+        this.order = new TapeOrder(staging.clock(), store -> libraries.has(store) && !servedByOwner.contains(store));
         this.recalls = new TapeRecalls(
                 staging, order, libraries, (name, visit) -> threads.start(name, visit::run), this::isHeld);
+        followOthers();
+    }
+
+    private boolean isLent(ArchiveStore store) {
+        return store.fsid() != staging.volume().fsid();
+    }
+
+    /** Learns what other processes have done with the stores that this agent does not write. */
+    private long followOthers() throws IOException {
+        for (ArchiveStore store : stores.stream().filter(TapeStores::is).toList()) {
+            if (isLent(store)) {
+                boolean served = store.isLocked();
+                TapeStores.readThroughOwner(store, served);
+                boolean _ = served ? servedByOwner.add(store) : servedByOwner.remove(store);
+            }
+            if (isLent(store) || !libraries.has(store)) {
+                store.layout().forget();
+            }
+        }
+        return OTHERS_MS;
     }
 
     /** Returns what gives an agent the drives of a host. */
@@ -110,22 +139,32 @@ public final class TapeWork implements Devices {
     }
 
     @Override
-    public boolean areElsewhere(List<ArchiveStore> targets) throws FsException {
+    public List<ArchiveStore> archivedHere(List<ArchiveStore> targets) throws FsException {
+        boolean leads = !leaderIsElsewhere(targets);
+        List<ArchiveStore> own = targets.stream()
+                .filter(store -> TapeStores.is(store) ? libraries.has(store) : leads)
+                .toList();
         for (ArchiveStore store : targets) {
             String other = libraries.otherHost(store);
             if (other != null) {
                 String where = "the tape drives of " + store.location() + " are on the host " + other + ", not on "
                         + libraries.hostName();
-                if (once || targets.stream().anyMatch(libraries::has)) {
+                if (once && own.isEmpty()) {
                     throw new FsException(
-                            Errno.EINVAL,
-                            where + ": one host archives into all tape stores; 'scoutfs tape attach' moves a store");
+                            Errno.EINVAL, where + ": run this there; 'scoutfs tape attach' moves a store");
                 }
-                log.info(where + ": this agent only stages, and asks the agent there for what is on tape");
-                return true;
+                log.info(where
+                        + (own.isEmpty()
+                                ? ": this agent only stages, and asks the agent there for what is on tape"
+                                : ": the agent there archives into it"));
             }
         }
-        return false;
+        return own;
+    }
+
+    @Override
+    public boolean leaderIsElsewhere(List<ArchiveStore> targets) {
+        return targets.stream().filter(TapeStores::is).limit(1).anyMatch(store -> !libraries.has(store));
     }
 
     @Override
@@ -145,11 +184,14 @@ public final class TapeWork implements Devices {
 
     @Override
     public StoreWriter writer(ArchiveStore store, FileResults files, ExecutorService copies, BooleanSupplier held) {
-        JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, log::info);
+        TapeCopies own = new TapeCopies(store, staging, files, copies, libraries, () -> order.size() > 0, once, host);
+        Map<String, TapeJob> kinds = new HashMap<>(JobKinds.ALL);
+        kinds.put(JobKinds.WRITE, job -> own.writeNow(job::print, job::progress, job::isStopped));
+        JobSite site = new JobSite(stores, libraries, host, staging, kinds, log::info);
         writers.add(new Writer(
                 store,
                 held,
-                new TapeCopies(store, staging, files, copies, libraries, once, host),
+                own,
                 new JobRunner(site, store, () -> threads.isEnding() || !held.getAsBoolean()),
                 new LibraryWatch(store, host.clock())));
         return writers.getLast().copies;
@@ -178,6 +220,11 @@ public final class TapeWork implements Devices {
         for (Writer writer : writers) {
             AtomicReference<@Nullable Library> opened = new AtomicReference<>();
             threads.loop("archive-tape", "cannot write to tape, will try again", () -> write(writer, opened));
+            threads.loop("archive-writers", "cannot add a writer", () -> {
+                writer.copies.addWriter(
+                        work -> threads.start("archive-tape", work::run), () -> threads.isEnding() || !writer.isHeld());
+                return pollMs;
+            });
             if (!once) {
                 threads.loop("archive-jobs", "cannot poll for tape jobs, will try again", () -> {
                     writer.jobs.poll();
@@ -196,6 +243,11 @@ public final class TapeWork implements Devices {
         }
         if (hasDrives) {
             threads.loop("archive-recalls", "cannot stage from tape, will try again", this::recall);
+        }
+        if (!once
+                && stores.stream()
+                        .anyMatch(store -> TapeStores.is(store) && (isLent(store) || !libraries.has(store)))) {
+            threads.loop("archive-tape-others", "cannot ask who serves a tape store", this::followOthers);
         }
     }
 

@@ -7,10 +7,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.host.WallTime;
+import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.Place;
 
 /**
@@ -21,10 +27,28 @@ import org.scoutfs.tape.cartridge.Place;
  * @param errors of reading and writing
  * @param verifiedSeconds when all of it was last read; 0 if never
  * @param problem the last one; empty if there was none
+ * @param origins for each labelling, the tape files of this cartridge with pieces whose origin has that labelling.
+ *     After a rebuild they show where to search for such a piece
  */
 public record CartridgeRecord(
-        Label label, Place last, long bytes, State state, int errors, long verifiedSeconds, String problem) {
+        Label label,
+        Place last,
+        long bytes,
+        State state,
+        int errors,
+        long verifiedSeconds,
+        String problem,
+        Map<Long, Span> origins) {
     private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
+
+    private static final Pattern SPAN = Pattern.compile("(\\p{XDigit}{16}):(\\d{1,9}):(\\d{1,9})");
+
+    /** The tape files from one to another. */
+    public record Span(int first, int last) {
+        Span with(Span other) {
+            return new Span(Math.min(first, other.first), Math.max(last, other.last));
+        }
+    }
 
     /** From better to worse. */
     public enum State {
@@ -33,6 +57,8 @@ public record CartridgeRecord(
         FULL,
         /** A read has failed. Other copies are preferred, and no file is released by a copy on it. */
         SUSPECT,
+        /** An operator has taken it out of use: it is not loaded, and no file is released by a copy on it. */
+        DISABLED,
         /** After a rebuild of the warm place: it was not read to its end, so what it has is not known. */
         UNSEEN,
         /** An administrator has given it up: its copies count as damaged. */
@@ -51,7 +77,7 @@ public record CartridgeRecord(
 
     /** Of a cartridge that was labelled just now. */
     public static CartridgeRecord of(Label label) {
-        return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "");
+        return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "", Map.of());
     }
 
     /** Of those that are in a state. */
@@ -72,38 +98,70 @@ public record CartridgeRecord(
     }
 
     /** Unchanged for an archive that is not behind the last. */
-    CartridgeRecord appended(Place archive) {
-        long more = archive.blocks() * label.blockBytes();
-        return archive.fileNumber() <= last.fileNumber()
-                ? this
-                : new CartridgeRecord(label, archive, bytes + more, state, errors, verifiedSeconds, problem);
+    CartridgeRecord appended(Archive archive) {
+        Place place = archive.place();
+        if (place.fileNumber() <= last.fileNumber()) {
+            return this;
+        }
+        Map<Long, Span> spans = new TreeMap<>(origins);
+        for (Member member : archive.members()) {
+            if (member.origin() != null) {
+                spans.merge(member.origin().labelling(), new Span(place.fileNumber(), place.fileNumber()), Span::with);
+            }
+        }
+        return new CartridgeRecord(
+                label,
+                place,
+                bytes + place.blocks() * label.blockBytes(),
+                state,
+                errors,
+                verifiedSeconds,
+                problem,
+                spans);
+    }
+
+    /**
+     * For a rebuild that has not read it. It keeps what shows where pieces are, and whether the cartridge was trusted.
+     */
+    public CartridgeRecord unseen() {
+        return new CartridgeRecord(
+                label,
+                label.place(),
+                0,
+                state == State.LOST ? State.LOST : State.UNSEEN,
+                isTrusted() ? 0 : Math.max(1, errors),
+                0,
+                isTrusted() ? "" : problem,
+                origins);
+    }
+
+    public CartridgeRecord in(State other) {
+        return new CartridgeRecord(label, last, bytes, other, errors, verifiedSeconds, problem, origins);
     }
 
     /** Never to a better state. */
     public CartridgeRecord atLeast(State other) {
-        State worse = other.compareTo(state) > 0 ? other : state;
-        return new CartridgeRecord(label, last, bytes, worse, errors, verifiedSeconds, problem);
+        return other.compareTo(state) > 0 ? in(other) : this;
     }
 
     /** Whether a file may have its only copy on it. */
     public boolean isTrusted() {
-        return state.isTrusted();
+        return state.isTrusted() || state == State.UNSEEN && errors == 0;
     }
 
     /** After all of it was read. One that was suspect and is sound stays closed for writing. */
     public CartridgeRecord verified(long seconds, boolean sound) {
         State next = sound && state == State.SUSPECT ? State.FULL : state;
-        return new CartridgeRecord(label, last, bytes, next, errors, seconds, problem);
+        return new CartridgeRecord(label, last, bytes, next, errors, seconds, problem, origins);
     }
 
     /** It is not lost after all. */
     public CartridgeRecord found() {
-        State next = state == State.LOST ? State.SUSPECT : state;
-        return new CartridgeRecord(label, last, bytes, next, errors, verifiedSeconds, problem);
+        return state == State.LOST ? in(State.SUSPECT) : this;
     }
 
     public CartridgeRecord failed(String why) {
-        return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why);
+        return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why, origins);
     }
 
     /** With an empty line behind each. */
@@ -146,6 +204,12 @@ public record CartridgeRecord(
                 .with("errors", errors)
                 .with("verified", verifiedSeconds)
                 .with("problem", problem)
+                .with(
+                        "origins",
+                        origins.entrySet().stream()
+                                .map(span -> "%016x:%d:%d"
+                                        .formatted(span.getKey(), span.getValue().first, span.getValue().last))
+                                .collect(Collectors.joining(" ")))
                 .encode();
     }
 
@@ -170,6 +234,17 @@ public record CartridgeRecord(
                 State.valueOf(fields.text("state").toUpperCase(Locale.ROOT)),
                 (int) fields.number("errors"),
                 fields.number("verified"),
-                fields.text("problem"));
+                fields.text("problem"),
+                origins(fields.has("origins") ? fields.text("origins") : ""));
+    }
+
+    private static Map<Long, Span> origins(String text) {
+        Map<Long, Span> origins = new TreeMap<>();
+        for (Matcher span = SPAN.matcher(text); span.find(); ) {
+            origins.put(
+                    HexFormat.fromHexDigitsToLong(span.group(1)),
+                    new Span(Integer.parseInt(span.group(2)), Integer.parseInt(span.group(3))));
+        }
+        return origins;
     }
 }

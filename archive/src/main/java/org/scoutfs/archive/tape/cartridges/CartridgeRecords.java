@@ -59,8 +59,7 @@ public final class CartridgeRecords {
         changing.lock();
         try {
             if (!complete) {
-                List<String> barcodes = new ArrayList<>();
-                storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
+                List<String> barcodes = barcodes();
                 for (String barcode : barcodes) {
                     load(barcode);
                 }
@@ -71,6 +70,13 @@ public final class CartridgeRecords {
         } finally {
             changing.unlock();
         }
+    }
+
+    /** Lists them anew, and reads no record. */
+    public List<String> barcodes() throws IOException {
+        List<String> barcodes = new ArrayList<>();
+        storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
+        return barcodes;
     }
 
     /** Whether no record was read or written so far. Asks no storage. */
@@ -88,8 +94,8 @@ public final class CartridgeRecords {
         changing.lock();
         try {
             if (!known.containsKey(record.barcode()) && isRetired(record.label())) {
-                throw new IOException("the cartridge " + record.barcode() + " was retired; to use it again, erase it"
-                        + " with mt and label it");
+                throw new IOException("the cartridge " + record.barcode()
+                        + " was retired; to use it again, run 'scoutfs tape label --force'");
             }
             storage.put(PREFIX + record.barcode(), record.encode());
             known.put(record.barcode(), record);

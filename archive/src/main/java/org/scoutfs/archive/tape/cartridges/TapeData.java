@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.tape.cartridge.Address;
@@ -38,11 +41,22 @@ public final class TapeData {
     /** A large file is opened again for each slice that is staged, and has a piece in many indexes. */
     private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
 
+    /** Tape files of unseen cartridges in which this process has found no index. */
+    private final Set<String> withoutIndex = ConcurrentHashMap.newKeySet();
+
     public TapeData(ObjectStorage storage, long storeId) {
         this.storage = storage;
         this.storeId = storeId;
         this.cartridges = new CartridgeRecords(storage);
         this.lists = new PieceLists(storage);
+    }
+
+    public long storeId() {
+        return storeId;
+    }
+
+    public String location() {
+        return storage.location();
     }
 
     /** As labels name the store. */
@@ -61,11 +75,72 @@ public final class TapeData {
 
     /** Records an archive that is safe on a cartridge of the store. Can be repeated, and is if it was cut short. */
     public void record(Label label, Archive archive) throws IOException {
+        recordIndex(label, archive);
+        cartridges.change(label, record -> record.appended(archive));
+    }
+
+    /** As {@link #record}, and leaves the record of the cartridge alone: the archives before it may be unknown. */
+    public void recordIndex(Label label, Archive archive) throws IOException {
         String name = Address.of(label, archive.place(), 0).archive();
         storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
         indexes.put(name, archive);
         lists.add(label, archive);
-        cartridges.change(label, record -> record.appended(archive.place()));
+    }
+
+    /** The tape file at an address was read, and has no index. */
+    public void noteWithoutIndex(Address archive) {
+        withoutIndex.add(archive.archive());
+    }
+
+    /**
+     * After a rebuild: the next tape file to read for the first piece of a copy whose index the store lacks. Returns
+     * null if it has all, or no unseen cartridge is known to have that piece.
+     */
+    public @Nullable Address unreadArchive(Address origin) throws IOException {
+        // Another process may have read some.
+        lists.forget();
+        TapePiece before = null;
+        int number = 0;
+        for (TapePiece piece = piece(origin, 0); piece != null; piece = piece(origin, ++number)) {
+            if (piece.member().isLastPiece()) {
+                return null;
+            }
+            before = piece;
+        }
+        for (Address address : locate(origin, number)) {
+            if (stateIs(address, CartridgeRecord.State.UNSEEN)
+                    && !withoutIndex.contains(address.archive())
+                    && !hasIndex(address)) {
+                return address;
+            }
+        }
+        Address near = before == null ? origin : before.address();
+        List<CartridgeRecord> candidates = cartridges.all().stream()
+                .filter(record -> record.state() == CartridgeRecord.State.UNSEEN
+                        && record.origins().containsKey(origin.labelling()))
+                .sorted(Comparator.comparing(record -> record.label().labelling() != near.labelling()))
+                .toList();
+        for (CartridgeRecord record : candidates) {
+            CartridgeRecord.Span span = Objects.requireNonNull(record.origins().get(origin.labelling()));
+            int from = record.label().labelling() == near.labelling() ? near.fileNumber() : 0;
+            Set<Address> known = new HashSet<>(indexed(record.barcode()));
+            for (int file = Math.max(from, span.first()); file <= span.last(); file++) {
+                Address next = address(record.label(), file);
+                if (!known.contains(next) && !withoutIndex.contains(next.archive())) {
+                    return next;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean stateIs(Address address, CartridgeRecord.State state) throws IOException {
+        CartridgeRecord cartridge = cartridgeOf(address);
+        return cartridge != null && cartridge.state() == state;
+    }
+
+    private boolean hasIndex(Address address) throws IOException {
+        return storage.info(ARCHIVES + address.archive()) != null;
     }
 
     /** Adds to the lists of pieces what they lack of a recorded archive. */
@@ -160,7 +235,7 @@ public final class TapeData {
         for (Address address : lists.of(origin, piece).reversed()) {
             CartridgeRecord cartridge = cartridgeOf(address);
             if (cartridge != null && cartridge.state() != CartridgeRecord.State.LOST) {
-                (cartridge.state() == CartridgeRecord.State.SUSPECT ? suspect : sound).add(address);
+                (cartridge.isTrusted() ? sound : suspect).add(address);
             }
         }
         sound.addAll(suspect);
@@ -183,7 +258,10 @@ public final class TapeData {
     private CartridgeRecord.State stateAt(Address address) throws IOException {
         CartridgeRecord cartridge = cartridgeOf(address);
         if (cartridge != null) {
-            return cartridge.state();
+            // An index that came after a rebuild shows that its archive was read whole.
+            boolean read =
+                    cartridge.state() == CartridgeRecord.State.UNSEEN && cartridge.isTrusted() && hasIndex(address);
+            return read ? CartridgeRecord.State.FULL : cartridge.state();
         }
         return cartridges.damaged().contains(address.barcode())
                 ? CartridgeRecord.State.SUSPECT

@@ -14,6 +14,7 @@ import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.library.Library;
 
@@ -31,21 +32,35 @@ public record Attachment(
         return applyTo(new TapeSettings(access.hostName().get(), find(access)));
     }
 
+    /** As {@link #settings}, and refuses a library whose drives another host has reserved. */
+    public TapeSettings settings(TapeAccess access, Host host) throws IOException {
+        TapeSettings settings = settings(access);
+        Library.claim(access.bus().get(), settings.library(), host, false);
+        return settings;
+    }
+
+    /** Ends the reservations that another host has of the drives of a library, and returns the library's id. */
+    public String takeOver(TapeAccess access, Host host) throws IOException {
+        String id = find(access);
+        Library.claim(access.bus().get(), id, host, true);
+        return id;
+    }
+
     /**
      * Writes the settings anew, and keeps what was not named. A change of only the batches leaves host and library as
      * they are, and needs no device: an agent may have them open.
      *
      * @return lines for the user
      */
-    public List<String> attach(ArchiveStore store, TapeAccess access) throws IOException {
+    public List<String> attach(ArchiveStore store, TapeAccess access, Host host) throws IOException {
         TapeSettings before = readable(store);
         TapeSettings after;
         if (before == null) {
-            after = settings(access);
+            after = applyTo(new TapeSettings(access.hostName().get(), takeOver(access, host)));
         } else if (device == null && (batchBytes != null || waitSeconds != null)) {
             after = applyTo(before);
         } else {
-            after = applyTo(before.at(access.hostName().get(), find(access)));
+            after = applyTo(before.at(access.hostName().get(), takeOver(access, host)));
         }
         List<String> lines = new ArrayList<>(List.of(store.location() + " " + text(after)));
         if (!after.equals(before)) {
@@ -86,7 +101,8 @@ public record Attachment(
             return Library.find(access.bus().get(), device);
         } catch (IOException e) {
             throw e.getCause() instanceof FsException cause && cause.errno() == Errno.EBUSY
-                    ? new IOException(Reason.of(e) + ". If an archive agent has the devices, stop it first", e)
+                    ? new IOException(
+                            Reason.of(e) + ". If the archive agent of this volume has the devices, stop it first", e)
                     : e;
         }
     }

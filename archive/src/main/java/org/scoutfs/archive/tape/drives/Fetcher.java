@@ -6,6 +6,7 @@ import static org.scoutfs.archive.tape.layout.FetchedCopies.PIECES;
 import static org.scoutfs.archive.tape.layout.FetchedCopies.RESULTS;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.layout.FetchedCopies;
 import org.scoutfs.archive.tape.layout.TapeStores;
@@ -32,7 +34,6 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.library.Library;
-import org.scoutfs.tape.library.Mount;
 
 /**
  * Serves the orders of {@link FetchedCopies}, in the order of the tape. For the holder of the store's lock; one thread.
@@ -52,7 +53,6 @@ public final class Fetcher {
     /** Between two searches for room. */
     private static final long ROOM_SECONDS = 60;
 
-    private static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long DIRECTORY_MS = 1000;
     private static final long BUCKET_MS = 120_000;
 
@@ -62,12 +62,10 @@ public final class Fetcher {
     private final HostClock clock;
     private final BooleanSupplier stop;
     private final Map<Address, String> refused = new HashMap<>();
-    private @Nullable Loaded loaded;
+    private @Nullable CartridgeTurns turns;
     private long sweptSeconds;
     private long limitBytes;
     private long roomBytes;
-
-    private record Loaded(Mount mount, CartridgeReader reader, long sinceNanos) {}
 
     private record Wanted(Address origin, TapePiece piece) {}
 
@@ -169,6 +167,11 @@ public final class Fetcher {
         }
         for (Map.Entry<Address, Long> order : orders.entrySet()) {
             Address origin = order.getKey();
+            Address unread = readIndexes(origin, present);
+            if (unread != null) {
+                absent(library, origin, unread.barcode(), order.getValue());
+                continue;
+            }
             List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
             List<TapePiece> missing = missing(origin, pieces);
             List<TapePiece> here = missing.stream()
@@ -187,7 +190,8 @@ public final class Fetcher {
                 end(
                         origin,
                         "it is on tape, and too large to pass through " + store.location()
-                                + ": use 'scoutfs archive restore --drill' with new devices");
+                                + ": use 'scoutfs archive restore --drill' with new devices, and stop the agent with"
+                                + " the drives while the drill reads it");
             } else if (here.isEmpty()) {
                 absent(library, origin, missing.getFirst().address().barcode(), order.getValue());
             } else if (bytes(here) <= roomBytes) {
@@ -199,6 +203,19 @@ public final class Fetcher {
         }
         plan.sort(Comparator.comparing(wanted -> wanted.piece.address()));
         return plan;
+    }
+
+    /**
+     * After a rebuild the store may lack the indexes of a copy. Returns the next archive to read if its cartridge is
+     * absent.
+     */
+    private @Nullable Address readIndexes(Address origin, Set<String> present) throws IOException {
+        TapeData data = TapeStores.data(store);
+        Address next = data.pieces(origin).isEmpty() ? data.unreadArchive(origin) : null;
+        for (; next != null && present.contains(next.barcode()); next = data.unreadArchive(origin)) {
+            turnsOf(next).readIndex(next);
+        }
+        return next;
     }
 
     private List<TapePiece> missing(Address origin, List<TapePiece> pieces) throws IOException {
@@ -275,7 +292,7 @@ public final class Fetcher {
 
     private void fetch(Wanted wanted, MemorySegment buffer) throws IOException {
         Member member = wanted.piece.member();
-        CartridgeReader reader = reader(wanted.piece.address());
+        CartridgeTurns reader = turnsOf(wanted.piece.address());
         try (ObjectStorage.Upload upload =
                 storage.create(FetchedCopies.nameOf(wanted.origin, member.piece()), member.storedBytes())) {
             for (Member.Part part : member.parts()) {
@@ -286,28 +303,25 @@ public final class Fetcher {
         }
     }
 
-    private CartridgeReader reader(Address address) throws IOException {
-        Loaded in = loaded;
-        if (in == null
-                || !in.mount.barcode().equals(address.barcode())
-                || clock.nanoTime() - in.sinceNanos >= TURN_NANOS && in.mount.othersWaitNanos() >= TURN_NANOS) {
+    private CartridgeTurns turnsOf(Address address) throws IOException {
+        if (stop.getAsBoolean()) {
+            throw new InterruptedIOException("it was stopped");
+        }
+        if (turns == null || turns.label().labelling() != address.labelling() || turns.isOver()) {
             unmount();
             CartridgeRecord record = TapeStores.data(store).cartridgeOf(address);
             if (record == null) {
                 throw new IOException("the cartridge " + address.barcode() + " was repacked meanwhile");
             }
-            Mount mount = libraries.of(store).mount(address.barcode(), stop);
-            in = new Loaded(mount, new CartridgeReader(store, mount, record.label(), true), clock.nanoTime());
-            loaded = in;
+            turns = new CartridgeTurns(TapeStores.data(store), libraries.of(store), record.label(), clock, stop);
         }
-        return in.reader;
+        return turns;
     }
 
     private void unmount() {
-        Loaded in = loaded;
-        loaded = null;
-        if (in != null) {
-            in.mount.close();
+        if (turns != null) {
+            turns.close();
         }
+        turns = null;
     }
 }

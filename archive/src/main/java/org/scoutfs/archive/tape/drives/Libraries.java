@@ -25,6 +25,11 @@ public final class Libraries implements AutoCloseable {
     private final Host host;
     private final Consumer<String> log;
     private final Map<Long, TapeSettings> settings = new ConcurrentHashMap<>();
+
+    /** By store, the library that knows its barcodes. */
+    private final Map<Long, Library> spelled = new ConcurrentHashMap<>();
+
+    private final Map<Long, Writers> writers = new ConcurrentHashMap<>();
     private final Map<Long, String> elsewhere = new TreeMap<>();
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -79,12 +84,25 @@ public final class Libraries implements AutoCloseable {
 
     /** Of a store that it {@link #has}. Devices are opened when they are used. */
     public Library of(ArchiveStore store) throws IOException {
+        Library library = opened(settings(store).library());
+        if (!library.equals(spelled.get(store.id()))) {
+            TapeStores.data(store).cartridges().barcodes().forEach(library::spell);
+            spelled.put(store.id(), library);
+        }
+        return library;
+    }
+
+    public Writers writers(ArchiveStore store) {
+        return writers.computeIfAbsent(store.id(), _ -> new Writers());
+    }
+
+    private Library opened(String id) throws IOException {
         lock.lock();
         try {
             if (closed) {
                 throw new InterruptedIOException("the process is ending");
             }
-            return open.computeIfAbsent(settings(store).library(), this::open);
+            return open.computeIfAbsent(id, this::open);
         } finally {
             lock.unlock();
         }

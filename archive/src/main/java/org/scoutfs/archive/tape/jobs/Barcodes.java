@@ -16,6 +16,7 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
+import org.scoutfs.tape.library.Spellings;
 
 /** Barcodes as users type them. */
 public final class Barcodes {
@@ -39,14 +40,18 @@ public final class Barcodes {
         return typed.stream().map(text -> resolve(text, known)).distinct().toList();
     }
 
-    private static String resolve(String typed, Set<String> known) {
+    public static String resolve(String typed, Set<String> known) {
         String problem = problem(typed);
         if (!problem.isEmpty()) {
             throw new IllegalArgumentException(problem);
         }
         return known.contains(typed)
                 ? typed
-                : known.stream().filter(typed::equalsIgnoreCase).findFirst().orElse(typed.toUpperCase(Locale.ROOT));
+                : known.stream().filter(typed::equalsIgnoreCase).findFirst().orElseGet(() -> {
+                    Spellings spellings = new Spellings();
+                    known.forEach(spellings::add);
+                    return spellings.of(typed.toUpperCase(Locale.ROOT));
+                });
     }
 
     /** Whether a store has a record of a cartridge, be it damaged. */

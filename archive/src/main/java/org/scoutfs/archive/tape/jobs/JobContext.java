@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Reason;
@@ -69,6 +70,28 @@ public final class JobContext {
     /** That of the store. */
     public Library library() throws IOException {
         return site.libraries().of(store);
+    }
+
+    /** How many drives the job may use at a time. Beside an agent some stay for recalls. */
+    public int drives() throws IOException {
+        try {
+            int all = Math.max(1, library().drives());
+            return staging() == null ? all : library().drivesForWork();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            // The work meets this again if it needs the library.
+            return 1;
+        }
+    }
+
+    /** A drill leaves a rebuilt place beside the living one, and its cartridges are those of the living store. */
+    public void requireOwnCartridges() throws IOException {
+        if (StoreHistory.isRebuilt(store.storage())) {
+            throw new IOException(store.location()
+                    + " was rebuilt from tape, and no agent archives into it yet. It may be that of a drill,"
+                    + " so it changes no cartridge. After a real restore, start the agent first");
+        }
     }
 
     public Host host() {

@@ -1,13 +1,15 @@
 package org.scoutfs.archive.tape.jobs;
 
 import java.io.IOException;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.drives.DriveWork;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.ShownText;
@@ -18,16 +20,24 @@ import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.AbsentException;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Mount;
+import org.scoutfs.tape.selftest.Selftest;
 
 /**
- * {@code scoutfs tape label}. Its arguments are barcodes, or {@code --blank} and a number. It writes only on a
- * cartridge that the drive shows to be blank.
+ * {@code scoutfs tape label}. Its arguments are barcodes, which may follow {@link #FORCE}, or {@code --blank} and a
+ * number. Without force it writes only on a cartridge that the drive shows to be blank.
  */
 public final class LabelJob {
     public static final String KIND = "label";
     public static final String BLANK = "--blank";
 
+    /** Before the id of the other store whose cartridges may be erased too; that may be empty. */
+    public static final String FORCE = "--force=";
+
     private final JobContext job;
+
+    /** What follows {@link #FORCE}; null without it. */
+    private final @Nullable String force;
+
     private final TapeData data;
     private final Library library;
 
@@ -40,18 +50,23 @@ public final class LabelJob {
         }
     }
 
-    private LabelJob(JobContext job) throws IOException {
+    private LabelJob(JobContext job, @Nullable String force) throws IOException {
+        this.force = force;
         this.job = job;
         this.data = TapeStores.data(job.store());
         this.library = job.library();
     }
 
     public static void run(JobContext job) throws IOException {
+        job.requireOwnCartridges();
         List<String> arguments = job.arguments();
         if (arguments.size() == 2 && arguments.getFirst().equals(BLANK)) {
-            new LabelJob(job).labelBlank(Integer.parseInt(arguments.getLast()));
+            new LabelJob(job, null).labelBlank(Integer.parseInt(arguments.getLast()));
+        } else if (!arguments.isEmpty() && arguments.getFirst().startsWith(FORCE)) {
+            new LabelJob(job, arguments.getFirst().substring(FORCE.length()))
+                    .labelNamed(arguments.subList(1, arguments.size()));
         } else {
-            new LabelJob(job).labelNamed(arguments);
+            new LabelJob(job, null).labelNamed(arguments);
         }
     }
 
@@ -59,14 +74,14 @@ public final class LabelJob {
         if (!library.hasRobot() && typed.size() != 1) {
             throw new IOException("this drive has no robot: name one barcode, for the cartridge that is in it");
         }
-        for (String barcode : Barcodes.resolve(job, typed)) {
+        DriveWork.forEach(job.host(), job.drives(), Barcodes.resolve(job, typed), barcode -> {
             job.requireGoingOn();
             try {
                 labelNamed(barcode);
             } catch (UnfitException | RefusedException | AbsentException | TapeException | BadArgumentException e) {
                 job.problem(barcode + " is not labelled", e);
             }
-        }
+        });
     }
 
     private void labelNamed(String barcode) throws IOException {
@@ -89,34 +104,41 @@ public final class LabelJob {
         if (!library.hasRobot()) {
             throw new IOException("this drive has no robot that reads barcodes: name the cartridge that is in it");
         }
-        int done = 0;
-        for (Iterator<String> next = library.inventory().iterator(); done < wanted && next.hasNext(); ) {
-            job.requireGoingOn();
-            String barcode = next.next();
+        List<String> left = new ArrayList<>();
+        for (String barcode : library.inventory()) {
             if (CartridgeRecord.isBarcode(barcode)
                     && !Barcodes.knows(job.store(), barcode)
                     && Barcodes.otherOwner(job, barcode) == null) {
+                left.add(barcode);
+            }
+        }
+        AtomicInteger done = new AtomicInteger();
+        while (done.get() < wanted && !left.isEmpty()) {
+            List<String> next = left.subList(0, Math.min(left.size(), wanted - done.get()));
+            DriveWork.forEach(job.host(), job.drives(), next, barcode -> {
+                job.requireGoingOn();
                 try {
                     label(barcode);
-                    done++;
+                    done.incrementAndGet();
                 } catch (UnfitException | RefusedException | AbsentException | TapeException e) {
                     job.print(barcode + " is skipped: " + Reason.of(e));
                 }
-            }
+            });
+            next.clear();
         }
-        if (done < wanted) {
+        if (done.get() < wanted) {
             throw new IOException(done + " of " + wanted + " are labelled, and the library has no other blank"
                     + " cartridge: put more in, and run 'scoutfs tape import'");
         }
     }
 
     private void label(String barcode) throws IOException {
-        job.progress("loading " + barcode);
+        job.progress("loading " + barcode + "; the first load of an LTO-9 cartridge can take two hours");
         try (Mount mount =
                 library.hasRobot() ? library.mount(barcode, job::isStopped) : library.mountInserted(job::isStopped)) {
             job.progress("labelling " + barcode);
             try {
-                Cartridge own = ownOrBlank(mount);
+                Cartridge own = ownOrErasable(mount);
                 job.print(barcode + (own == null ? write(mount, barcode) : recognize(own, barcode)));
             } catch (TapeException e) {
                 mount.failed(e);
@@ -125,15 +147,35 @@ public final class LabelJob {
         }
     }
 
-    /** Null if it is blank. */
-    private @Nullable Cartridge ownOrBlank(Mount mount) throws IOException {
+    /**
+     * Null if it is blank, or may be erased by force. A cartridge that cannot be read may be anybody's, and is never
+     * erased.
+     */
+    private @Nullable Cartridge ownOrErasable(Mount mount) throws IOException {
         try {
-            return Cartridge.open(mount.drive(), data.store());
+            Cartridge own = Cartridge.open(mount.drive(), data.store());
+            return force != null && data.cartridges().isRetired(own.label()) ? null : own;
         } catch (RefusedException e) {
-            if (e.reason() == RefusedException.Reason.BLANK || e.reason() == RefusedException.Reason.TORN_LABEL) {
-                return null;
+            switch (e.reason()) {
+                case BLANK, TORN_LABEL -> {}
+                case FOREIGN_DATA -> {
+                    if (force == null) {
+                        throw e;
+                    }
+                }
+                case OTHER_STORE -> {
+                    String owner = Cartridge.labelIn(mount.drive()).store();
+                    if (force == null) {
+                        throw e;
+                    }
+                    if (!owner.equals(force) && !owner.equals(Selftest.STORE)) {
+                        throw new UnfitException("it belongs to the ScoutFS store " + ShownText.of(owner)
+                                + ". If that store needs it no more, add --of-store " + ShownText.of(owner));
+                    }
+                }
+                default -> throw e;
             }
-            throw e;
+            return null;
         }
     }
 
@@ -149,7 +191,12 @@ public final class LabelJob {
         }
         int blockBytes = job.libraries().settings(job.store()).blockBytes();
         Label label = Label.create(job.host(), data.store(), barcode, blockBytes);
-        Cartridge.label(mount.drive(), label);
+        if (force == null) {
+            Cartridge.label(mount.drive(), label);
+        } else {
+            Cartridge.labelByForce(mount.drive(), label);
+        }
+        library.spell(barcode);
         data.cartridges().put(CartridgeRecord.of(label));
         return " is labelled";
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.tape.rebuild.WarmPlace;
 import org.scoutfs.error.FsException;
 
@@ -18,11 +19,12 @@ public final class RebuildJob implements Rebuild.Watch {
         this.job = job;
     }
 
-    public static void run(JobContext job) throws FsException, IOException, InterruptedException {
+    public static void run(JobContext job) throws FsException, IOException {
         TapeSettings settings = job.libraries().settings(job.store());
         // cartridges may have been inserted a moment ago
         Set<String> _ = job.library().inventory();
-        Rebuild rebuild = new Rebuild(job.library(), job.host(), new RebuildJob(job));
+        Rebuild rebuild =
+                new Rebuild(job.library(), job.drives(), job.host(), Scope.of(job.arguments()), new RebuildJob(job));
         rebuild.passOver(job.stores());
         rebuild.run(List.of(WarmPlace.of(job.store())), settings.host(), settings.library());
     }

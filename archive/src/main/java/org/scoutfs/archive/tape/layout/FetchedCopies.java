@@ -31,9 +31,12 @@ public final class FetchedCopies implements TapeReader {
 
     private final ObjectStorage storage;
     private final Address origin;
+    private final boolean orders;
     private volatile boolean complete;
 
-    FetchedCopies(ObjectStorage storage, Address origin) {
+    /** @param orders whether it orders a copy that is not there */
+    FetchedCopies(ObjectStorage storage, Address origin, boolean orders) {
+        this.orders = orders;
         this.storage = storage;
         this.origin = origin;
     }
@@ -71,7 +74,23 @@ public final class FetchedCopies implements TapeReader {
             storage.read(nameOf(origin, member.piece()), (long) index * member.partBytes(), to.asByteBuffer());
         } catch (NoSuchFileException e) {
             complete = false;
-            throw new OnTapeException(storeId, place, piece.address());
+            throw missing(storeId, place, piece.address());
         }
+    }
+
+    @Override
+    public void readIndex(long storeId, Place place, Address archive) throws IOException {
+        ObjectStorage.Info result = storage.info(RESULTS + key(origin));
+        if (result != null && result.bytes() > 0) {
+            throw new RejectedObjectException(new String(storage.get(RESULTS + key(origin)), UTF_8));
+        }
+        throw missing(storeId, place, archive);
+    }
+
+    private OnTapeException missing(long storeId, Place place, Address address) throws IOException {
+        if (orders) {
+            order(storage, origin);
+        }
+        return new OnTapeException(storeId, place, address);
     }
 }

@@ -30,6 +30,9 @@ public final class TapeLayout implements Layout {
     private final String location;
     private final long storeId;
 
+    /** Whether recalls come through the agent of the volume that owns the store. */
+    private volatile boolean throughOwner;
+
     private record Copy(List<TapePiece> pieces, TapeObject object) {}
 
     public TapeLayout(ObjectStorage storage, long storeId) {
@@ -59,7 +62,7 @@ public final class TapeLayout implements Layout {
         Address origin = TapeObject.origin(place);
         return switch (origin == null ? CartridgeRecord.State.OPEN : new TapeData(storage, storeId).stateOf(origin)) {
             case OPEN, FULL -> MediumState.TRUSTED;
-            case SUSPECT -> MediumState.SUSPECT;
+            case SUSPECT, DISABLED -> MediumState.SUSPECT;
             case UNSEEN -> MediumState.UNSEEN;
             case LOST -> MediumState.LOST;
         };
@@ -73,7 +76,7 @@ public final class TapeLayout implements Layout {
     @Override
     public ObjectBytes openEarlier(Place place) throws IOException {
         Address origin = TapeObject.origin(place);
-        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin));
+        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, false));
     }
 
     @Override
@@ -102,12 +105,22 @@ public final class TapeLayout implements Layout {
     }
 
     private Copy find(Place place) throws IOException {
+        return find(place, TapeReader.NONE);
+    }
+
+    private Copy find(Place place, TapeReader reader) throws IOException {
         Address origin = TapeObject.origin(place);
         if (origin == null) {
             throw new DamagedObjectException(
                     "the record of object " + place.name() + " names no cartridge of " + location);
         }
         List<TapePiece> pieces = data.pieces(origin);
+        if (pieces.isEmpty()) {
+            for (Address next = data.unreadArchive(origin); next != null; next = data.unreadArchive(origin)) {
+                reader.readIndex(storeId, place, next);
+            }
+            pieces = data.pieces(origin);
+        }
         if (pieces.isEmpty()) {
             data.forget();
             pieces = data.pieces(origin);
@@ -146,11 +159,16 @@ public final class TapeLayout implements Layout {
 
     @Override
     public ObjectBytes open(Place place) throws IOException {
-        return open(place, TapeReader.NONE);
+        Address origin = throughOwner ? TapeObject.origin(place) : null;
+        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, true));
+    }
+
+    void readThroughOwner(boolean on) {
+        throughOwner = on;
     }
 
     ObjectBytes open(Place place, TapeReader reader) throws IOException {
-        Copy copy = find(place);
+        Copy copy = find(place, reader);
         return new ObjectBytes() {
             @Override
             public String where() {
@@ -200,8 +218,10 @@ public final class TapeLayout implements Layout {
                         "its copy is on the cartridge " + piece.address().barcode()
                                 + (unseen
                                         ? ", which the rebuild has not read to its end: run 'scoutfs tape rebuild'"
-                                        : ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs tape"
-                                                + " repack'"));
+                                        : cartridge != null && cartridge.state() == CartridgeRecord.State.DISABLED
+                                                ? ", which is disabled: use 'scoutfs tape close'"
+                                                : ", which has had read errors: use 'scoutfs tape verify' or 'scoutfs"
+                                                        + " tape repack'"));
             }
         }
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 
 /** Reads the contents of tape stores. */
@@ -30,6 +31,15 @@ public interface TapeReader {
      * @throws DamagedObjectException if the cartridge does not have these bytes
      */
     void read(long store, Place place, TapePiece piece, Member.Part part, MemorySegment to) throws IOException;
+
+    /**
+     * Gives the store the index of an archive that a rebuild has not read.
+     *
+     * @throws OnTapeException if that is on another cartridge
+     */
+    default void readIndex(long store, Place place, Address archive) throws IOException {
+        throw new OnTapeException(store, place, archive);
+    }
 
     /** @throws OnTapeException if it is known without a read that a piece cannot be had */
     default void requireLoaded(long store, Place place, TapePiece piece) throws IOException {}

@@ -30,6 +30,14 @@ public final class TapeStores {
         return store.open(place, at -> layout(store).open(at, reader));
     }
 
+    /**
+     * While this is on, recalls order their copies from the agent that has the lock of the store, as those of a drill
+     * must.
+     */
+    public static void readThroughOwner(ArchiveStore store, boolean on) {
+        layout(store).readThroughOwner(on);
+    }
+
     private static TapeLayout layout(ArchiveStore store) {
         if (store.layout() instanceof TapeLayout layout) {
             return layout;

@@ -28,7 +28,7 @@ public final class Assignment {
      * @param ids none, or one for each place
      */
     public static List<WarmPlace> of(List<ObjectStorage> storages, List<String> ids, Rebuild rebuild)
-            throws IOException, InterruptedException {
+            throws IOException {
         List<@Nullable WarmPlace> found = new ArrayList<>();
         Deque<String> free = new ArrayDeque<>();
         Set<String> taken = new HashSet<>();

@@ -1,6 +1,9 @@
 package org.scoutfs.archive.tape.rebuild;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
@@ -53,6 +56,18 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         } catch (DamagedObjectException e) {
             return null;
         }
+    }
+
+    /** Its state, and the earlier ones that came with it. */
+    List<StateObjects> states(ObjectStorage storage) throws IOException {
+        List<StateObjects> states = new ArrayList<>(List.of(objects));
+        String name = FOLDER + directory + CopyFile.EARLIER;
+        if (storage.info(name) != null) {
+            for (String text : new String(storage.get(name), ISO_8859_1).split("\0")) {
+                states.add(StateObjects.parse(text.getBytes(ISO_8859_1), name));
+            }
+        }
+        return states;
     }
 
     byte[] get(ObjectStorage storage, CopyFile file) throws IOException {

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.tape.rebuild;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,20 +10,20 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
-import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
-import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.library.AbsentException;
 import org.scoutfs.tape.library.Library;
-import org.scoutfs.tape.library.Mount;
 
 /** Finds files of the catalog in the indexes of a store, and copies them from the cartridges into its warm place. */
 final class CatalogMembers {
@@ -30,8 +31,8 @@ final class CatalogMembers {
     private final TapeData data;
     private final Library library;
     private final Rebuild.Watch watch;
-    private @Nullable Mount mount;
-    private @Nullable Cartridge cartridge;
+    private final HostClock clock;
+    private @Nullable CartridgeTurns turns;
 
     /** Receives the members of an archive. */
     @FunctionalInterface
@@ -39,7 +40,8 @@ final class CatalogMembers {
         void member(Address address, Member member) throws IOException;
     }
 
-    CatalogMembers(ObjectStorage storage, TapeData data, Library library, Rebuild.Watch watch) {
+    CatalogMembers(ObjectStorage storage, TapeData data, Library library, HostClock clock, Rebuild.Watch watch) {
+        this.clock = clock;
         this.storage = storage;
         this.data = data;
         this.library = library;
@@ -100,38 +102,38 @@ final class CatalogMembers {
         try (ObjectStorage.Upload upload =
                 storage.create(name, pieces.getFirst().member().file().sizeBytes())) {
             for (TapePiece piece : pieces) {
-                load(piece.address())
-                        .read(piece.archive(), piece.member(), (_, bytes) -> upload.write(bytes.asByteBuffer()));
+                Member member = piece.member();
+                MemorySegment buffer =
+                        MemorySegment.ofArray(new byte[(int) Math.min(member.partBytes(), member.storedBytes())]);
+                for (Member.Part part : member.parts()) {
+                    turnsOf(piece.address()).read(piece, part, buffer);
+                    upload.write(buffer.asSlice(0, member.bytesOf(part)).asByteBuffer());
+                }
             }
             upload.finish();
-        } catch (IOException e) {
-            if (mount != null) {
-                mount.failed(e);
-            }
-            if (!CartridgeReader.isDamage(e) && !(e instanceof AbsentException)) {
-                throw e;
-            }
+        } catch (DamagedObjectException | AbsentException e) {
             watch.line("a file of the catalog cannot be read from "
                     + pieces.getFirst().address().barcode() + ": " + Reason.of(e));
         }
     }
 
-    private Cartridge load(Address address) throws IOException {
-        if (cartridge == null || cartridge.label().labelling() != address.labelling()) {
+    private CartridgeTurns turnsOf(Address address) throws IOException {
+        if (turns == null || turns.label().labelling() != address.labelling()) {
             unmount();
-            Label label = Objects.requireNonNull(data.cartridgeOf(address)).label();
-            mount = library.mount(label.barcode(), watch::isStopped);
-            // headers and sums show whether it is the one
-            cartridge = Cartridge.assume(mount.drive(), label);
+            turns = new CartridgeTurns(
+                    data,
+                    library,
+                    Objects.requireNonNull(data.cartridgeOf(address)).label(),
+                    clock,
+                    watch::isStopped);
         }
-        return cartridge;
+        return turns;
     }
 
     private void unmount() {
-        if (mount != null) {
-            mount.close();
+        if (turns != null) {
+            turns.close();
         }
-        mount = null;
-        cartridge = null;
+        turns = null;
     }
 }

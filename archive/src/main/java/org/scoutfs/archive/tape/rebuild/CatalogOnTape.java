@@ -1,7 +1,11 @@
 package org.scoutfs.archive.tape.rebuild;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +16,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -71,6 +76,12 @@ public final class CatalogOnTape {
                 : null;
     }
 
+    /** The cartridge with the last copy; empty if that is not known. */
+    public static String lastBarcode(ArchiveStore store) throws IOException {
+        CopyNote note = CopyNote.read(store.storage(), CopyNote.LATEST);
+        return note == null ? "" : note.barcode();
+    }
+
     /** Whether a cartridge has got a copy. */
     public boolean isOn(Label label) throws IOException {
         return noteOf(label) != null;
@@ -90,25 +101,50 @@ public final class CatalogOnTape {
      * @throws SourceException also if segments were pruned meanwhile; the next call takes a later state
      */
     public boolean write(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        return write(writer, stop, false);
+    }
+
+    /**
+     * As {@link #write}, with all states that prune has kept. It replaces the copies on a cartridge that is to be
+     * erased.
+     */
+    public boolean writeAllStates(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        return write(writer, stop, true);
+    }
+
+    private boolean write(CartridgeWriter writer, BooleanSupplier stop, boolean all) throws IOException {
         Catalog catalog = new Catalog(storage, host.clock(), host.random()::nextLong);
         if (catalog.latest() == null) {
             return false;
         }
         // a cartridge that ends within a copy is followed by one that gets all of it
-        if (!write(writer, catalog, stop, false)) {
-            write(writer, catalog, stop, true);
+        List<StateObjects> earlier = all ? earlier(catalog) : List.of();
+        if (!write(writer, catalog, earlier, stop, false)) {
+            write(writer, catalog, earlier, stop, true);
         }
         return true;
     }
 
-    private boolean write(CartridgeWriter writer, Catalog catalog, BooleanSupplier stop, boolean maySpan)
+    private boolean write(
+            CartridgeWriter writer, Catalog catalog, List<StateObjects> earlier, BooleanSupplier stop, boolean maySpan)
             throws IOException {
-        StateObjects state = latest(catalog);
+        requireWhole(latest(catalog));
         Label first = writer.cartridge();
         CopyNote before = noteOf(first);
         WallTime now = host.clock().wallTime();
-        long stamp = reserveStamp(now.seconds());
-        for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
+        StateObjects state;
+        long stamp;
+        // Of two writers, the one with the later stamp must not have the earlier state.
+        writer.writers().catalogLock().lock();
+        try {
+            state = latest(catalog);
+            stamp = reserveStamp(now.seconds());
+        } finally {
+            writer.writers().catalogLock().unlock();
+        }
+        Map<String, Long> segments = new LinkedHashMap<>(state.segments());
+        earlier.forEach(other -> segments.putAll(other.segments()));
+        for (Map.Entry<String, Long> segment : segments.entrySet()) {
             if (stop.getAsBoolean()) {
                 throw new SourceException(new InterruptedIOException("the process is ending"));
             }
@@ -121,6 +157,15 @@ public final class CatalogOnTape {
             }
         }
         String directory = CopyFile.directory(stamp, host.random().nextLong());
+        if (!earlier.isEmpty()) {
+            ByteArrayOutputStream texts = new ByteArrayOutputStream();
+            for (StateObjects other : earlier) {
+                texts.writeBytes(other.text());
+                texts.write(0);
+            }
+            ObjectContents contents = new ObjectContents(storage, directory + CopyFile.EARLIER, texts.toByteArray());
+            add(writer, contents.describe(directory + CopyFile.EARLIER, now), contents);
+        }
         for (CopyFile file : CopyFile.values()) {
             ObjectContents contents = new ObjectContents(storage, file.in(directory), contents(file, state));
             add(writer, contents.describe(file.in(directory), now), contents);
@@ -130,12 +175,67 @@ public final class CatalogOnTape {
             return false;
         }
         writer.confirm();
-        Set<String> segments = last.equals(first) ? state.segments().keySet() : Set.of();
+        Set<String> here = last.equals(first) ? segments.keySet() : Set.of();
         CatalogState of = state.state();
-        CopyNote note = new CopyNote(stamp, of.seq(), of.unixSeconds(), last.barcode(), last.labelling(), segments);
+        CopyNote note = new CopyNote(stamp, of.seq(), of.unixSeconds(), last.barcode(), last.labelling(), here);
         note.write(storage, CopyNote.nameOf(last));
-        note.write(storage, CopyNote.LATEST);
+        writer.writers().catalogLock().lock();
+        try {
+            CopyNote newest = CopyNote.read(storage, CopyNote.LATEST);
+            if (newest == null || newest.stamp() < stamp) {
+                note.write(storage, CopyNote.LATEST);
+            }
+        } finally {
+            writer.writers().catalogLock().unlock();
+        }
         return true;
+    }
+
+    /** All but the latest one. Those that are damaged, or are pruned meanwhile, are left out. */
+    private List<StateObjects> earlier(Catalog catalog) throws IOException {
+        List<CatalogState> states = catalog.states();
+        List<StateObjects> sound = new ArrayList<>();
+        Map<String, Long> sizes = new HashMap<>();
+        for (CatalogState state : states.subList(0, Math.max(0, states.size() - 1))) {
+            try {
+                StateObjects objects = StateObjects.read(storage, state);
+                if (lacking(objects, sizes) == null) {
+                    sound.add(objects);
+                }
+            } catch (DamagedObjectException e) {
+                // 'archive verify' names it.
+            }
+        }
+        return sound;
+    }
+
+    /**
+     * Returns a segment that is missing or has another length; else null. The map has the lengths that were found
+     * before.
+     */
+    private @Nullable String lacking(StateObjects state, Map<String, Long> sizes) throws IOException {
+        for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
+            if (!sizes.containsKey(segment.getKey())) {
+                ObjectStorage.Info found = storage.info(segment.getKey());
+                sizes.put(segment.getKey(), found == null ? -1 : found.bytes());
+            }
+            if (!segment.getValue().equals(sizes.get(segment.getKey()))) {
+                return segment.getKey();
+            }
+        }
+        return null;
+    }
+
+    /** Before the tape moves, since this is tried again and again. */
+    private void requireWhole(StateObjects state) throws SourceException {
+        try {
+            String segment = lacking(state, new HashMap<>());
+            if (segment != null) {
+                throw new IOException(segment + " is missing or damaged: see 'scoutfs archive verify'");
+            }
+        } catch (IOException e) {
+            throw new SourceException(e);
+        }
     }
 
     /**
@@ -158,15 +258,7 @@ public final class CatalogOnTape {
             if (state == null) {
                 throw new IOException("its states have vanished");
             }
-            StateObjects objects = StateObjects.read(storage, state);
-            // before the tape moves, since this is tried again and again
-            for (Map.Entry<String, Long> segment : objects.segments().entrySet()) {
-                ObjectStorage.Info found = storage.info(segment.getKey());
-                if (found == null || found.bytes() != segment.getValue()) {
-                    throw new IOException(segment.getKey() + " is missing or damaged: see 'scoutfs archive verify'");
-                }
-            }
-            return objects;
+            return StateObjects.read(storage, state);
         } catch (IOException e) {
             throw new SourceException(e);
         }

@@ -2,6 +2,7 @@ package org.scoutfs.archive.tape.rebuild;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,8 +43,9 @@ final class CatalogRecovery {
         for (String below = "~"; below != null; ) {
             String oldest = fetchCopies(below);
             copies = line();
-            fetchSegments(copies);
-            below = install(copies) ? null : oldest;
+            Collection<StateObjects> states = states(copies);
+            fetchSegments(states);
+            below = install(states) ? null : oldest;
         }
         return copies.isEmpty() ? null : copies.getFirst();
     }
@@ -78,10 +80,20 @@ final class CatalogRecovery {
         return line;
     }
 
-    private void fetchSegments(List<CatalogCopy> copies) throws IOException {
-        Map<String, String> named = new HashMap<>();
+    /** One for each number, by the newest copy that has it. */
+    private Collection<StateObjects> states(List<CatalogCopy> copies) throws IOException {
+        Map<Integer, StateObjects> states = new TreeMap<>();
         for (CatalogCopy copy : copies) {
-            copy.objects().segments().keySet().forEach(segment -> named.put(CopyFile.ofSegment(segment), segment));
+            copy.states(storage)
+                    .forEach(objects -> states.putIfAbsent(objects.state().number(), objects));
+        }
+        return states.values();
+    }
+
+    private void fetchSegments(Collection<StateObjects> states) throws IOException {
+        Map<String, String> named = new HashMap<>();
+        for (StateObjects state : states) {
+            state.segments().keySet().forEach(segment -> named.put(CopyFile.ofSegment(segment), segment));
         }
         SortedMap<Address, String> objects = new TreeMap<>();
         members.forEachPresent((origin, name) -> {
@@ -94,12 +106,12 @@ final class CatalogRecovery {
     }
 
     /** @return whether the store has a state now */
-    private boolean install(List<CatalogCopy> copies) throws FsException, IOException {
+    private boolean install(Collection<StateObjects> states) throws FsException, IOException {
         Set<CatalogState> others = new HashSet<>(catalog.states());
         Set<String> present = new HashSet<>();
-        for (CatalogCopy copy : copies) {
-            if (hasSegments(copy, present) && !others.remove(copy.state())) {
-                copy.objects().write(storage);
+        for (StateObjects objects : states) {
+            if (hasSegments(objects, present) && !others.remove(objects.state())) {
+                objects.write(storage);
             }
         }
         StateObjects.delete(storage, List.copyOf(others));
@@ -108,8 +120,8 @@ final class CatalogRecovery {
         return catalog.latest() != null;
     }
 
-    private boolean hasSegments(CatalogCopy copy, Set<String> present) throws IOException {
-        for (String segment : copy.objects().segments().keySet()) {
+    private boolean hasSegments(StateObjects state, Set<String> present) throws IOException {
+        for (String segment : state.segments().keySet()) {
             if (!present.contains(segment) && storage.info(segment) == null) {
                 return false;
             }

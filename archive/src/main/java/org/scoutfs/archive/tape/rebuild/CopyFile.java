@@ -17,6 +17,9 @@ enum CopyFile {
 
     private static final Pattern MEMBER = Pattern.compile("(\\d{12}-\\p{XDigit}{16})/([a-z]+)");
 
+    /** A further member, which only the copies of a repack have: the earlier states, with a NUL behind each. */
+    static final String EARLIER = "/earlier";
+
     /** Copies are ordered by it. */
     static String directory(long stamp, long random) {
         return String.format(Locale.ROOT, "%012d-%016x", stamp, random);

@@ -32,11 +32,12 @@ public final class FromTape {
     public static void rebuild(
             List<ObjectStorage> storages,
             List<String> ids,
+            Scope scope,
             @Nullable String device,
             TapeAccess access,
             Host host,
             Rebuild.Watch watch)
-            throws FsException, IOException, InterruptedException {
+            throws FsException, IOException {
         for (ObjectStorage storage : storages) {
             // before any tape moves
             WarmPlace _ = WarmPlace.find(storage);
@@ -45,7 +46,7 @@ public final class FromTape {
         String id = Library.find(bus, device);
         List<ObjectStorage.Held> locks = new ArrayList<>();
         try (Library library = Library.open(bus, id, host, watch::line)) {
-            Rebuild rebuild = new Rebuild(library, host, watch);
+            Rebuild rebuild = new Rebuild(library, library.drives(), host, scope, watch);
             List<WarmPlace> places = Assignment.of(storages, ids, rebuild);
             for (WarmPlace place : places) {
                 ObjectStorage.Held lock = place.storage.tryLock(ArchiveStore.LOCK);

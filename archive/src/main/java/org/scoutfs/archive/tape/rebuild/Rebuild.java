@@ -4,21 +4,18 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
@@ -26,7 +23,10 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.drives.DriveWork;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
@@ -34,22 +34,29 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
-import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.library.Library;
-import org.scoutfs.tape.library.Mount;
+import org.scoutfs.tape.library.Spellings;
 
 /**
  * Makes warm places anew from the cartridges in a library, with all its drives. It writes nothing to tape, and each run
  * goes on where the last one has ended.
  */
 public final class Rebuild {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /**
+     * With the last barcodes, it reads up to so many for each drive that no catalog lists. They may have been labelled
+     * since.
+     */
+    private static final int UNLISTED_PER_DRIVE = 50;
+
+    private static final int MAX_NAMED = 20;
 
     private final Library library;
     private final Host host;
     private final Watch watch;
+    private final Scope scope;
+    private final int drives;
 
     /** Cartridges whose labels have shown that they are of no store, or of which one. */
     private final Map<String, String> storeOf = new ConcurrentHashMap<>();
@@ -73,12 +80,10 @@ public final class Rebuild {
         }
     }
 
-    @FunctionalInterface
-    private interface Visit {
-        void with(Mount mount) throws IOException;
-    }
-
-    public Rebuild(Library library, Host host, Watch watch) {
+    /** @param drives how many it uses at a time */
+    public Rebuild(Library library, int drives, Host host, Scope scope, Watch watch) {
+        this.drives = drives;
+        this.scope = scope;
         this.library = library;
         this.host = host;
         this.watch = watch;
@@ -97,10 +102,10 @@ public final class Rebuild {
     }
 
     /** The barcodes in the library by the ids of their stores. */
-    SortedMap<String, SortedSet<String>> readLabels() throws IOException, InterruptedException {
-        visit(library.barcodes(), mount -> {
-            watch.progress("reading the label of " + ShownText.of(mount.barcode()));
-            Label _ = label(mount);
+    SortedMap<String, SortedSet<String>> readLabels() throws IOException {
+        visit(scope.last().isEmpty() ? library.barcodes() : last(), barcode -> {
+            watch.progress("reading the label of " + ShownText.of(barcode));
+            Label _ = label(barcode);
         });
         SortedMap<String, SortedSet<String>> stores = new TreeMap<>();
         storeOf.forEach((barcode, store) ->
@@ -109,28 +114,44 @@ public final class Rebuild {
         return stores;
     }
 
+    /** The last barcodes, as the library has them. */
+    private Set<String> last() throws IOException {
+        Set<String> present = library.barcodes();
+        Set<String> last = new TreeSet<>();
+        for (String typed : scope.last()) {
+            last.add(present.stream()
+                    .filter(barcode ->
+                            Spellings.match(barcode.toUpperCase(Locale.ROOT), typed.toUpperCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new IOException("the library has no cartridge " + ShownText.of(typed) + ": insert it")));
+        }
+        return last;
+    }
+
     /** Null if it has none that can be read. */
-    private @Nullable Label label(Mount mount) throws IOException {
+    private @Nullable Label label(String barcode) throws IOException {
         try {
-            Label label = Cartridge.labelIn(mount.drive());
-            if (!label.barcode().equals(mount.barcode()) || !CartridgeRecord.isBarcode(label.barcode())) {
-                watch.line("cartridge " + ShownText.of(mount.barcode()) + " is left out: it was labelled as "
-                        + label.barcode() + ", and needs that barcode again");
-                storeOf.put(mount.barcode(), "");
+            Label label = CartridgeTurns.labelOf(library, barcode, watch::isStopped);
+            if (!Spellings.match(label.barcode(), barcode) || !CartridgeRecord.isBarcode(label.barcode())) {
+                watch.line("cartridge " + ShownText.of(barcode) + " is left out: it was labelled as " + label.barcode()
+                        + ", and needs that barcode again");
+                storeOf.put(barcode, "");
                 return null;
             }
-            storeOf.put(mount.barcode(), label.store());
+            // The library may report it with or without its media id.
+            library.spell(label.barcode());
+            storeOf.put(label.barcode(), label.store());
             return label;
         } catch (IOException e) {
             if (!CartridgeReader.isDamage(e)) {
                 throw e;
             }
             if (!(e instanceof RefusedException refused && refused.reason() == RefusedException.Reason.BLANK)) {
-                watch.line("cartridge " + ShownText.of(mount.barcode()) + " has no label that can be read: "
-                        + Reason.of(e));
-                unlabelled.add(mount.barcode());
+                watch.line("cartridge " + ShownText.of(barcode) + " has no label that can be read: " + Reason.of(e));
+                unlabelled.add(barcode);
             }
-            storeOf.put(mount.barcode(), "");
+            storeOf.put(barcode, "");
             return null;
         }
     }
@@ -141,18 +162,31 @@ public final class Rebuild {
      * @param hostName and {@code libraryId} for the settings
      * @throws IOException also if a cartridge could not be read to its end, or no place has a catalog
      */
-    public void run(List<WarmPlace> places, String hostName, String libraryId)
-            throws FsException, IOException, InterruptedException {
+    public void run(List<WarmPlace> places, String hostName, String libraryId) throws FsException, IOException {
         failed.clear();
-        scan(places);
+        Set<WarmPlace> made = new HashSet<>();
+        Set<String> tried = new HashSet<>();
+        spell(places);
+        Set<String> next = scope.last().isEmpty() ? unseen(places) : last();
+        do {
+            tried.addAll(next);
+            scan(places, next);
+            for (WarmPlace place : places) {
+                boolean inUse = place.isInUse();
+                if (inUse || complete(place, hostName, libraryId)) {
+                    made.add(place);
+                    spell(List.of(place));
+                    if (scanUnlabelled(place) && !inUse) {
+                        complete(place, hostName, libraryId);
+                    }
+                }
+            }
+            next = scope.last().isEmpty() ? Set.of() : writtenSince(places, tried);
+        } while (!next.isEmpty());
         List<String> problems = new ArrayList<>();
         for (WarmPlace place : places) {
-            boolean inUse = place.isInUse();
-            boolean made = inUse || complete(place, hostName, libraryId);
-            if (made && scanUnlabelled(place) && !inUse) {
-                complete(place, hostName, libraryId);
-            }
-            if (!made || !report(place, inUse)) {
+            if (!made.contains(place)
+                    || !report(place, places.stream().filter(made::contains).toList())) {
                 problems.add("the cartridges of the store " + place.id() + " that were read have no complete catalog:"
                         + " add others, or extract the files with tar as the labels say");
             }
@@ -172,29 +206,71 @@ public final class Rebuild {
         }
     }
 
-    private void scan(List<WarmPlace> places) throws IOException, InterruptedException {
-        Map<String, WarmPlace> byId = places.stream().collect(Collectors.toMap(WarmPlace::id, place -> place));
+    private void spell(List<WarmPlace> places) throws IOException {
+        for (WarmPlace place : places) {
+            place.data.cartridges().barcodes().forEach(library::spell);
+        }
+    }
+
+    /** The cartridges in the library that may have what the places lack. */
+    private Set<String> unseen(List<WarmPlace> places) throws IOException {
+        Set<String> ids = places.stream().map(WarmPlace::id).collect(Collectors.toSet());
         Set<String> barcodes = new TreeSet<>(library.barcodes());
-        barcodes.removeIf(barcode -> storeOf.containsKey(barcode) && !byId.containsKey(storeOf.get(barcode)));
+        barcodes.removeIf(barcode -> storeOf.containsKey(barcode) && !ids.contains(storeOf.get(barcode)));
         for (WarmPlace place : places) {
             for (CartridgeRecord record : place.data.cartridges().all()) {
-                if (record.state() != State.UNSEEN) {
+                if (record.state() != State.UNSEEN
+                        && !(scope.again() && record.state().compareTo(State.SUSPECT) <= 0)) {
                     barcodes.remove(record.barcode());
                 }
             }
         }
-        visit(barcodes, mount -> {
-            Label label = label(mount);
+        return barcodes;
+    }
+
+    /** Those that had room by the newest catalog, and those that it does not list, if they are few. */
+    private Set<String> writtenSince(List<WarmPlace> places, Set<String> tried) throws IOException {
+        Set<String> unlisted = unseen(places);
+        unlisted.removeIf(barcode -> tried.stream().anyMatch(other -> Spellings.match(other, barcode)));
+        Set<String> next = new TreeSet<>();
+        for (WarmPlace place : places) {
+            if (place.isInUse()) {
+                return Set.of();
+            }
+            place.open.stream().filter(unlisted::contains).forEach(next::add);
+            place.data.cartridges().barcodes().forEach(unlisted::remove);
+        }
+        if (unlisted.size() <= UNLISTED_PER_DRIVE * drives) {
+            next.addAll(unlisted);
+        } else if (next.isEmpty()) {
+            watch.line("no catalog lists " + some(List.copyOf(unlisted))
+                    + ", and they were not read: name those with --last that were labelled lately");
+        }
+        return next;
+    }
+
+    private static String some(List<String> barcodes) {
+        return String.join(" ", barcodes.stream().limit(MAX_NAMED).toList())
+                + (barcodes.size() > MAX_NAMED ? " and " + (barcodes.size() - MAX_NAMED) + " more" : "");
+    }
+
+    private void scan(List<WarmPlace> places, Set<String> barcodes) throws IOException {
+        Map<String, WarmPlace> byId = places.stream().collect(Collectors.toMap(WarmPlace::id, place -> place));
+        visit(barcodes, barcode -> {
+            Label label = label(barcode);
             WarmPlace place = label == null ? null : byId.get(label.store());
-            if (place != null) {
-                scan(place, Cartridge.open(mount.drive(), place.id()));
+            if (label != null && place != null && !place.data.cartridges().isRetired(label)) {
+                scan(place, label);
             }
         });
     }
 
-    private void scan(WarmPlace place, Cartridge cartridge) throws IOException {
-        // of a store in use it is not known any more whether it was full
-        CartridgeRecord read = UnseenCartridge.scan(place.data, cartridge, place.isInUse(), watch);
+    private void scan(WarmPlace place, Label label) throws IOException {
+        CartridgeRecord read;
+        try (CartridgeTurns turns = new CartridgeTurns(place.data, library, label, host.clock(), watch::isStopped)) {
+            // of a store in use it is not known any more whether it was full
+            read = UnseenCartridge.scan(place.data, turns, place.isInUse(), watch::progress);
+        }
         watch.line("read %s: %s, %s%s"
                 .formatted(
                         read.barcode(),
@@ -204,24 +280,25 @@ public final class Rebuild {
     }
 
     /** The catalog has the labels of all cartridges. @return whether there was one whose own cannot be read */
-    private boolean scanUnlabelled(WarmPlace place) throws IOException, InterruptedException {
+    private boolean scanUnlabelled(WarmPlace place) throws IOException {
         Map<String, Label> labels = new TreeMap<>();
         for (CartridgeRecord record : place.data.cartridges().all()) {
-            if (record.state() == State.UNSEEN && unlabelled.contains(record.barcode())) {
+            if (record.state() == State.UNSEEN
+                    && unlabelled.removeIf(barcode -> Spellings.match(barcode, record.barcode()))) {
                 labels.put(record.barcode(), record.label());
             }
         }
-        visit(labels.keySet(), mount -> {
-            Label label = Objects.requireNonNull(labels.get(mount.barcode()));
+        visit(labels.keySet(), barcode -> {
+            Label label = Objects.requireNonNull(labels.get(barcode));
             place.data.cartridges().change(label, record -> record.failed("its label cannot be read"));
-            scan(place, Cartridge.assume(mount.drive(), label));
+            scan(place, label);
         });
         return !labels.isEmpty();
     }
 
     /** @return false if no copy of the catalog was found */
     private boolean complete(WarmPlace place, String hostName, String libraryId) throws FsException, IOException {
-        CatalogMembers members = new CatalogMembers(place.storage, place.data, library, watch);
+        CatalogMembers members = new CatalogMembers(place.storage, place.data, library, host.clock(), watch);
         CatalogCopy newest = new CatalogRecovery(place.storage, members, host.clock(), watch).run();
         if (newest == null) {
             return false;
@@ -242,7 +319,8 @@ public final class Rebuild {
     }
 
     /** @return whether it has a catalog, or needs none from tape */
-    private boolean report(WarmPlace place, boolean inUse) throws FsException, IOException {
+    private boolean report(WarmPlace place, List<WarmPlace> made) throws FsException, IOException {
+        boolean inUse = place.isInUse();
         List<CartridgeRecord> all = place.data.cartridges().all();
         List<String> unseen = all.stream()
                 .filter(record -> record.state() == State.UNSEEN)
@@ -252,7 +330,7 @@ public final class Rebuild {
                 .filter(record -> record.state().compareTo(State.UNSEEN) < 0)
                 .map(CartridgeRecord::barcode)
                 .toList();
-        Catalog catalog = new Catalog(place.storage, host.clock());
+        Catalog catalog = new Catalog(place.storage, host.clock(), host.random()::nextLong);
         List<CatalogState> states = catalog.states();
         watch.line(place.storage.location() + " has the store " + place.id() + " with "
                 + Counted.of(known.size(), "cartridge")
@@ -262,18 +340,25 @@ public final class Rebuild {
                         : " and " + Counted.of(states.size(), "state")
                                 + (states.isEmpty() ? "" : ", the latest of " + time(states.getLast()))));
         if (!unseen.isEmpty()) {
-            watch.line("not seen: " + String.join(" ", unseen) + ". Insert them and run 'scoutfs tape rebuild' again"
-                    + (inUse ? "" : ", best before the restore: they may have a newer state")
+            watch.line("not seen: " + some(unseen)
+                    + (scope.last().isEmpty()
+                            ? ". Insert them and run 'scoutfs tape rebuild' again"
+                                    + (inUse ? "" : ", best before the restore: they may have a newer state")
+                            : ". Their files can be read; run 'scoutfs tape rebuild' beside the agent to read them"
+                                    + " whole")
                     + "; 'scoutfs tape lose' gives one up");
         }
         if (!inUse && !states.isEmpty()) {
-            SortedMap<String, Long> newer =
-                    NewerFiles.count(ArchiveStore.openControl(place.storage, 0), catalog, states.getLast());
-            long files = newer.values().stream().mapToLong(Long::longValue).sum();
+            long fsid = ArchiveStore.openControl(place.storage, 0).fsid();
+            List<TapeData> stores = new ArrayList<>();
+            for (WarmPlace other : made) {
+                if (ArchiveStore.openControl(other.storage, 0).fsid() == fsid) {
+                    stores.add(other.data);
+                }
+            }
+            int files = LaterFiles.add(catalog, states.getLast(), stores, watch::line);
             watch.line("newer than that state: " + Counted.of(files, "file")
-                    + (files == 0
-                            ? ""
-                            : " on " + String.join(" ", newer.keySet()) + "; they need tar, or a newer state"));
+                    + (files == 0 ? "" : ", added to it from the indexes"));
         }
         return inUse || !states.isEmpty();
     }
@@ -283,42 +368,17 @@ public final class Rebuild {
     }
 
     /** A failure with one cartridge is reported, and the others are still read. */
-    private void visit(Set<String> barcodes, Visit visit) throws IOException, InterruptedException {
-        Queue<String> left = new ConcurrentLinkedQueue<>(barcodes);
-        List<FutureTask<Boolean>> drives = new ArrayList<>();
-        for (int i = Math.min(barcodes.size(), Math.max(1, library.drives())); i > 0; i--) {
-            drives.add(new FutureTask<>(() -> {
-                for (String barcode = left.poll(); barcode != null && !watch.isStopped(); barcode = left.poll()) {
-                    visit(barcode, visit);
-                }
-                return true;
-            }));
-            host.threads().platform("tape-rebuild", drives.getLast());
-        }
-        for (FutureTask<Boolean> drive : drives) {
-            while (!drive.isDone()) {
-                host.clock().sleep(POLL_NANOS);
-            }
-            if (drive.state() == Future.State.FAILED) {
-                throw new IllegalStateException("a thread of the rebuild has died", drive.exceptionNow());
-            }
-        }
-        watch.requireGoingOn();
-    }
-
-    private void visit(String barcode, Visit visit) {
-        try (Mount mount = library.mount(barcode, watch::isStopped)) {
+    private void visit(Set<String> barcodes, DriveWork.Step visit) throws IOException {
+        DriveWork.forEach(host, drives, barcodes, barcode -> {
+            watch.requireGoingOn();
             try {
-                visit.with(mount);
+                visit.run(barcode);
             } catch (IOException e) {
-                mount.failed(e);
-                throw e;
-            }
-        } catch (IOException e) {
-            if (!watch.isStopped()) {
+                watch.requireGoingOn();
                 watch.line("cartridge " + ShownText.of(barcode) + ": " + Reason.of(e));
                 failed.add(barcode);
             }
-        }
+        });
+        watch.requireGoingOn();
     }
 }

@@ -34,6 +34,9 @@ public final class WarmPlace {
     final TapeData data;
     private final long id;
 
+    /** The cartridges that had room by the newest copy of the catalog, so that they may have been written since. */
+    List<String> open = List.of();
+
     private WarmPlace(ObjectStorage storage, long id, TapeData data) {
         this.storage = storage;
         this.id = id;
@@ -108,9 +111,11 @@ public final class WarmPlace {
         NewStore.requireTapeMark(mark, id, "the copy of the mark on the cartridges of " + id());
         TapeSettings then = settings(copy, host, library);
         new TapeSettings(host, library, then.limits(), then.waitSeconds(), then.blockBytes(), Set.of()).write(storage);
-        for (CartridgeRecord listed : CartridgeRecord.decodeAll(copy.get(storage, CopyFile.CARTRIDGES))) {
+        List<CartridgeRecord> cartridges = CartridgeRecord.decodeAll(copy.get(storage, CopyFile.CARTRIDGES));
+        for (CartridgeRecord listed : cartridges) {
             take(listed);
         }
+        open = CartridgeRecord.barcodes(cartridges, State.OPEN);
         // it names no cartridge, so the next agent writes a copy; but one that is newer whatever its clock says
         CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
         int next = latest == null ? 0 : latest.number() + 1;
@@ -131,15 +136,16 @@ public final class WarmPlace {
     /** What the lost place knew of a cartridge. One that it had given up may have the only copies now. */
     private void take(CartridgeRecord listed) throws IOException {
         CartridgeRecord found = data.cartridges().get(listed.barcode());
-        if (found == null) {
-            State state = listed.state() == State.LOST ? State.LOST : State.UNSEEN;
-            data.cartridges().put(CartridgeRecord.of(listed.label()).atLeast(state));
+        if (found == null || found.state() == State.UNSEEN && found.last().fileNumber() == 0) {
+            if (!listed.unseen().equals(found)) {
+                data.cartridges().put(listed.unseen());
+            }
         } else if (found.label().equals(listed.label()) && found.state().compareTo(State.SUSPECT) < 0) {
             if (found.last().fileNumber() < listed.last().fileNumber()) {
                 String why = "it ends before tape file " + listed.last().fileNumber();
                 data.cartridges().put(found.failed(why).atLeast(State.SUSPECT));
             } else if (listed.state().compareTo(found.state()) > 0) {
-                boolean bad = listed.state() == State.SUSPECT || listed.state() == State.LOST;
+                boolean bad = !listed.isTrusted();
                 data.cartridges().put(found.atLeast(bad ? State.SUSPECT : State.FULL));
             }
         }

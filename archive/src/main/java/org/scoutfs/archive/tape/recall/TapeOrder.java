@@ -44,6 +44,9 @@ public final class TapeOrder implements RecallLane {
     /** A visit is not cut short before it has lasted so long, and only for what has waited so long. */
     static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** So long a file is left to the agent of another library, if the store in that one comes first. */
+    private static final long OTHER_LIBRARY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     /** A program that waits counts as so much older than a request. */
     private static final long PROGRAM_START_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -144,7 +147,15 @@ public final class TapeOrder implements RecallLane {
                 addresses.stream().limit(1).forEach(address -> spots.add(new Spot(copy.store(), address)));
             }
         }
-        return !spots.isEmpty() && put(new Entry(file, spots, clock.nanoTime()), program);
+        Entry entry = new Entry(file, spots, clock.nanoTime());
+        if (file.copies().stream()
+                .map(Copy::store)
+                .filter(TapeStores::is)
+                .limit(1)
+                .anyMatch(loadable.negate())) {
+            entry.notBeforeNanos += OTHER_LIBRARY_NANOS;
+        }
+        return !spots.isEmpty() && put(entry, program);
     }
 
     static boolean isOnlyOnTape(OfflineFile file) {

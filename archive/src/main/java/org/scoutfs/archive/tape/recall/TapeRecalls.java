@@ -156,9 +156,9 @@ public final class TapeRecalls {
             Library library = libraries.of(tape.store());
             CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
             Set<String> barcodes = present.computeIfAbsent(tape.store(), _ -> barcodes(library));
-            if (!barcodes.contains(tape.barcode()) || failing.isPaused(tape)) {
+            if (!barcodes.contains(tape.barcode()) || failing.isPaused(tape) || isDisabled(tape)) {
                 reach.put(tape, Reach.ABSENT);
-            } else if (record == null || record.state().compareTo(CartridgeRecord.State.SUSPECT) >= 0) {
+            } else if (record == null || !record.isTrusted()) {
                 reach.put(tape, Reach.SUSPECT);
             } else {
                 reach.put(
@@ -167,6 +167,23 @@ public final class TapeRecalls {
             }
         }
         return reach;
+    }
+
+    private static boolean isDisabled(Tape tape) throws IOException {
+        CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
+        return record != null && record.state() == CartridgeRecord.State.DISABLED;
+    }
+
+    /** Why a cartridge is not read, unless it only has to be inserted; else empty. */
+    private String obstacle(Tape tape) throws IOException {
+        String ofLibrary = libraries.of(tape.store()).obstacle(tape.barcode());
+        if (isDisabled(tape)) {
+            return "its cartridge " + tape.barcode() + " is disabled: 'scoutfs tape close' lets it be read again";
+        }
+        return !ofLibrary.isEmpty() || failing.isPaused(tape)
+                ? "the cartridge " + tape.barcode() + " cannot be read now"
+                        + (ofLibrary.isEmpty() ? "" : ": " + ofLibrary)
+                : "";
     }
 
     /** The library reports its failure itself, and a store in another library may have the files. */
@@ -201,12 +218,13 @@ public final class TapeRecalls {
         for (Stop stop : wanted.values()) {
             Tape tape = stop.spot().tape();
             long ino = stop.entry().file.ino();
-            if (!failing.isPaused(tape)) {
+            String obstacle = obstacle(tape);
+            if (obstacle.isEmpty()) {
                 libraries.of(tape.store()).want(tape.barcode());
             }
             if (now.add(ino) && reported.add(ino)) {
-                String why = failing.isPaused(tape)
-                        ? "the cartridge " + tape.barcode() + " cannot be read now"
+                String why = !obstacle.isEmpty()
+                        ? obstacle
                         : "it waits for the cartridge " + tape.barcode() + ": put that into the library";
                 staging.log()
                         .troubles()

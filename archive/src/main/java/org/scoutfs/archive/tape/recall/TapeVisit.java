@@ -42,8 +42,10 @@ import org.scoutfs.archive.tape.recall.TapeOrder.Spot;
 import org.scoutfs.archive.tape.recall.TapeOrder.Stop;
 import org.scoutfs.archive.tape.recall.TapeOrder.Tape;
 import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
+import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.library.Mount;
 
@@ -70,6 +72,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private long checkedNanos;
     private long endedNanos;
     private boolean givesWay;
+    private @Nullable Mount mounted;
     private @Nullable CartridgeReader reader;
     private @Nullable Entry current;
 
@@ -88,7 +91,11 @@ final class TapeVisit implements TapeReader, CopyAccess {
     void run() throws IOException, FsException {
         try {
             CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
-            if (record == null) {
+            List<Entry> entries = stops.stream().map(Stop::entry).toList();
+            // The agent of another library may have staged them.
+            if (record == null
+                    || entries.size() <= RUN_FILES
+                            && TapeRecalls.requested(indexes(), entries).isEmpty()) {
                 stops.forEach(stop -> ended.add(stop.entry()));
                 stops.clear();
                 return;
@@ -96,7 +103,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
             try (Mount mount = recalls.libraries
                     .of(tape.store())
                     .mount(tape.barcode(), staging.context().stop())) {
-                reader = new CartridgeReader(tape.store(), mount, record.label(), marks);
+                reader = new CartridgeReader(TapeStores.data(tape.store()), mount, record.label(), marks);
+                mounted = mount;
                 beganNanos = staging.clock().nanoTime();
                 checkedNanos = beganNanos;
                 AtomicInteger reading =
@@ -283,6 +291,19 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return TapeStores.is(copy.store())
                 ? TapeStores.open(copy.store(), copy.place(), this)
                 : copy.store().open(copy.place());
+    }
+
+    /** The search for a piece may take hours, so it gives way between two archives. */
+    @Override
+    public void readIndex(long store, Place place, Address archive) throws IOException {
+        try {
+            if (givesWay(Objects.requireNonNull(mounted))) {
+                throw new OnTapeException(store, place, archive);
+            }
+        } catch (FsException e) {
+            throw new IOException("the volume fails: " + Failures.line(e), e);
+        }
+        Objects.requireNonNull(reader).readIndex(store, place, archive);
     }
 
     @Override

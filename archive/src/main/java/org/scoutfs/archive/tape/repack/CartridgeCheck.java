@@ -12,19 +12,19 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
+import org.scoutfs.archive.tape.drives.CartridgeScan;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.FsException;
-import org.scoutfs.tape.cartridge.Cartridge;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Label;
-import org.scoutfs.tape.library.Mount;
 
 /**
  * {@code scoutfs tape verify}: reads whole cartridges, and brings the store's control data in line. Its arguments are
- * barcodes, {@link #ALL}, or {@link #OLDER_THAN} and seconds. One thread.
+ * barcodes, {@link #ALL}, or {@link #OLDER_THAN} and seconds. Each drive reads one.
  */
 public final class CartridgeCheck {
     public static final String KIND = "verify";
@@ -52,7 +52,7 @@ public final class CartridgeCheck {
         if (barcodes.isEmpty()) {
             job.print("no cartridge is due");
         }
-        Cartridges.forEach(job, barcodes, "verify", check::verify);
+        Cartridges.forEach(job, job.drives(), barcodes, "verify", check::verify);
         Staging staging = job.staging();
         if (staging != null && job.problems() > 0) {
             // A cartridge also has copies of files that were removed or changed since.
@@ -83,12 +83,15 @@ public final class CartridgeCheck {
         if (before.state() == State.UNSEEN) {
             throw new IOException("it was not read since the warm place was lost: run 'scoutfs tape rebuild' first");
         }
+        try (CartridgeTurns turns = Cartridges.turns(job, before.label())) {
+            before = Cartridges.adoptLaterLabel(job, turns, true) ? Cartridges.record(job, barcode) : before;
+        }
         Label label = before.label();
         long began = job.host().clock().wallTime().seconds();
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             turns.mount();
             int expected = data.lastArchive(Cartridges.record(job, label));
-            CartridgeScan scan = new CartridgeScan(job, turns, label.place(), job::problem);
+            CartridgeScan scan = Cartridges.scan(job, turns, label.place(), job::problem);
             scan.run();
             if (scan.end() <= expected && !scan.hasProblems()) {
                 scan.damaged("it ends before tape file " + scan.end() + ", and should have " + expected);
@@ -108,16 +111,18 @@ public final class CartridgeCheck {
 
     /** Closed for writing: it may have been, for a reason that went with its record. */
     private CartridgeRecord recordAnew(String barcode) throws IOException {
-        try (Mount mount = job.library().mount(barcode, job::isStopped)) {
-            Label label = Cartridge.open(mount.drive(), data.store()).label();
-            if (!label.barcode().equals(barcode)) {
-                throw new IOException("its label says " + label.barcode() + "; give it that barcode");
-            }
-            CartridgeRecord record = CartridgeRecord.of(label).atLeast(State.FULL);
-            data.cartridges().put(record);
-            job.print(barcode + ": its record is made anew; it takes no archives until it is repacked");
-            return record;
+        Label label = CartridgeTurns.labelOf(job.library(), barcode, job::isStopped);
+        if (!label.store().equals(data.store())) {
+            throw new IOException("it is " + ShownText.of(label.barcode()) + " of store " + ShownText.of(label.store())
+                    + ", not of " + data.store());
         }
+        if (!label.barcode().equals(barcode)) {
+            throw new IOException("its label says " + label.barcode() + "; give it that barcode");
+        }
+        CartridgeRecord record = CartridgeRecord.of(label).atLeast(State.FULL);
+        data.cartridges().put(record);
+        job.print(barcode + ": its record is made anew; it takes no archives until 'scoutfs tape open'");
+        return record;
     }
 
     private long nameDamagedFiles(CartridgeTurns turns, CartridgeScan scan) throws IOException {

@@ -16,11 +16,11 @@ public final class Losses {
 
     /** From now on the copies on a cartridge count as damaged. */
     public static void lose(JobContext job) throws IOException {
-        Cartridges.forEach(job, Barcodes.resolve(job, job.arguments()), "give up", barcode -> lose(job, barcode));
+        Cartridges.forEach(job, 1, Barcodes.resolve(job, job.arguments()), "give up", barcode -> lose(job, barcode));
     }
 
     public static void undo(JobContext job) throws IOException {
-        Cartridges.forEach(job, Barcodes.resolve(job, job.arguments()), "take back", barcode -> undo(job, barcode));
+        Cartridges.forEach(job, 1, Barcodes.resolve(job, job.arguments()), "take back", barcode -> undo(job, barcode));
     }
 
     private static void lose(JobContext job, String barcode) throws IOException {

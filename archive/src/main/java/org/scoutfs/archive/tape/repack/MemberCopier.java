@@ -37,7 +37,7 @@ import org.scoutfs.tape.library.AbsentException;
 
 /** Gives the needed members of one cartridge copies on others. What it cannot read stays without one. One thread. */
 final class MemberCopier {
-    /** In a row, with no archive confirmed in between. Enough to close a bad cartridge and try the next. */
+    /** In a row, with no archive confirmed in between. Enough to pass a bad cartridge and try the next. */
     private static final int MAX_FAILURES = 6;
 
     /** After so many the cartridge is not read any further. */
@@ -113,14 +113,18 @@ final class MemberCopier {
     void fromElsewhere(Staging staging) throws IOException {
         HostClock clock = job.host().clock();
         long since = clock.nanoTime();
+        EarlierCopies earlier = new EarlierCopies(staging.stores(), job.store());
         for (long pause = FIRST_POLL_NANOS; ; pause = Math.min(MAX_POLL_NANOS, 2 * pause)) {
             long before = confirmed;
             awaited.clear();
             pass(null, (piece, writer) -> {
-                fromElsewhere(staging, piece, writer);
+                fromElsewhere(staging, earlier, piece, writer);
                 return awaited.size() < MAX_AWAITED;
             });
             since = confirmed > before ? clock.nanoTime() : since;
+            if (earlier.search()) {
+                continue;
+            }
             if (awaited.isEmpty()) {
                 return;
             }
@@ -133,10 +137,11 @@ final class MemberCopier {
         }
     }
 
-    private void fromElsewhere(Staging staging, TapePiece piece, CartridgeWriter writer) throws IOException {
+    private void fromElsewhere(Staging staging, EarlierCopies earlier, TapePiece piece, CartridgeWriter writer)
+            throws IOException {
         long ino = piece.member().file().inode();
         IOException why;
-        try (OtherCopies others = new OtherCopies(staging, job.store(), piece.member())) {
+        try (OtherCopies others = new OtherCopies(staging, job.store(), piece.member(), earlier)) {
             why = PieceContents.copy(piece, others, buffer, writer);
         }
         if (why instanceof OnTapeException) {
@@ -159,12 +164,12 @@ final class MemberCopier {
         }
     }
 
-    /** Gives a destination a complete catalog. @return the archives that it has written */
+    /** Gives a destination the catalog with all its states. @return the archives that it has written */
     List<Address> catalog() throws IOException {
         List<Address> written = new ArrayList<>();
         write(null, (to, archive) -> written.add(Address.of(to, archive.place(), 0)), writer -> {
             written.clear();
-            new CatalogOnTape(job.store(), job.host()).write(writer, job::isStopped);
+            new CatalogOnTape(job.store(), job.host()).writeAllStates(writer, job::isStopped);
         });
         if (written.isEmpty()) {
             throw new IOException("it has a copy of the catalog, and the warm place has none: let the agent write one");

@@ -11,6 +11,8 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.CopyAccess;
 import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
@@ -24,8 +26,8 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 
 /**
- * Finds the parts of one member without its cartridge: in the file if that is online, else in the other stores. Only
- * the member's sums decide whether bytes are the right ones. One thread.
+ * Finds the parts of one member without its cartridge: in the file if that is online, else in the other stores, by the
+ * records of the file or of the catalogs. Only the member's sums decide whether bytes are the right ones. One thread.
  */
 final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private static final String NO_COPY = "no other store has a sound copy";
@@ -34,10 +36,13 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private final ArchiveStore store;
     private final Member member;
     private final long ino;
+    private final EarlierCopies earlier;
     private @Nullable CopyReader elsewhere;
+    private @Nullable CopyReader former;
     private @Nullable VolumeFile file;
 
-    OtherCopies(Staging staging, ArchiveStore store, Member member) {
+    OtherCopies(Staging staging, ArchiveStore store, Member member, EarlierCopies earlier) {
+        this.earlier = earlier;
         this.staging = staging;
         this.store = store;
         this.member = member;
@@ -51,6 +56,32 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
      */
     @Override
     public void read(Member.Part part, MemorySegment to) throws IOException {
+        try {
+            readPresent(part, to);
+        } catch (DamagedObjectException e) {
+            List<Copy> copies = earlier.of(member.file());
+            if (copies.isEmpty()) {
+                throw e;
+            }
+            try {
+                former = former != null ? former : staging.stores().read(copies, CopyAccess.EARLIER);
+                readFrom(former, part, to);
+            } catch (UnloadedException ordered) {
+                // Staging would not bring it.
+                throw new ColdObjectException(ordered.name(), 0, 0);
+            }
+        }
+    }
+
+    private void readFrom(CopyReader source, Member.Part part, MemorySegment to) throws IOException {
+        if (part.number() >= source.endPart()
+                || source.readPart(part.number(), to).byteSize() < member.bytesOf(part)
+                || !matches(part, to)) {
+            throw new DamagedObjectException(NO_COPY);
+        }
+    }
+
+    private void readPresent(Member.Part part, MemorySegment to) throws IOException {
         try {
             VolumeFile open = open();
             long from = part.number() * member.partBytes();
@@ -100,12 +131,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private void readFromStores(VolumeFile open, Member.Part part, boolean offline, MemorySegment to)
             throws FsException, IOException {
         try {
-            CopyReader source = elsewhere(open);
-            if (part.number() >= source.endPart()
-                    || source.readPart(part.number(), to).byteSize() < member.bytesOf(part)
-                    || !matches(part, to)) {
-                throw new DamagedObjectException(NO_COPY);
-            }
+            readFrom(elsewhere(open), part, to);
         } catch (UnloadedException e) {
             // Another tape store is reached by staging, which leaves online blocks as they are.
             throw offline ? e : new DamagedObjectException(NO_COPY);
@@ -135,6 +161,9 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
         }
         if (elsewhere != null) {
             elsewhere.close();
+        }
+        if (former != null) {
+            former.close();
         }
     }
 }

@@ -12,10 +12,11 @@ import org.scoutfs.tape.library.Mount;
 final class Relabelling {
     private Relabelling() {}
 
-    /** Whether the cartridge has a later label, or a part of one. */
+    /** Whether the cartridge has a later label with nothing behind it, or a part of one. */
     static boolean isErased(Mount mount, Label old) {
         try {
-            return isSuccessor(Cartridge.open(mount.drive(), old.store()).label(), old);
+            Cartridge found = Cartridge.open(mount.drive(), old.store());
+            return isSuccessor(found.label(), old) && found.isEmpty();
         } catch (IOException e) {
             return isUnlabelled(e);
         }
@@ -54,7 +55,7 @@ final class Relabelling {
         return found.relabel(next);
     }
 
-    private static boolean isSuccessor(Label found, Label old) {
+    static boolean isSuccessor(Label found, Label old) {
         return found.barcode().equals(old.barcode()) && found.labelling() != old.labelling();
     }
 

@@ -1,9 +1,10 @@
 package org.scoutfs.archive.tape.repack;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ import org.scoutfs.tape.library.Mount;
 
 /**
  * {@code scoutfs tape repack}: moves what is needed off cartridges, and frees or retires them. Its arguments are their
- * barcodes, and those below. One thread.
+ * barcodes, and those below. Each pair of drives empties one.
  */
 public final class Repack {
     public static final String KIND = "repack";
@@ -48,8 +49,8 @@ public final class Repack {
     private final List<String> to;
     private final boolean retire;
 
-    /** The archives with the catalog that replaces that of the present source. */
-    private List<Address> catalog = List.of();
+    /** By the barcode of a source, the archives with the catalog that replaces its own. */
+    private final Map<String, List<Address>> catalogs = new ConcurrentHashMap<>();
 
     private Repack(JobContext job, List<String> to, boolean retire) {
         this.job = job;
@@ -60,6 +61,7 @@ public final class Repack {
     }
 
     public static void run(JobContext job) throws IOException {
+        job.requireOwnCartridges();
         List<String> to = job.arguments().stream()
                 .filter(argument -> argument.startsWith(TO))
                 .map(argument -> argument.substring(TO.length()))
@@ -81,8 +83,9 @@ public final class Repack {
                 .collect(Collectors.joining("|"));
         Predicate<String> allowed = Pattern.compile(to.isEmpty() ? ".*" : names, Pattern.CASE_INSENSITIVE)
                 .asMatchPredicate();
-        Set<String> occupied = new HashSet<>(sources);
-        Cartridges.forEach(job, sources, "repack", barcode -> {
+        Set<String> occupied = ConcurrentHashMap.newKeySet();
+        occupied.addAll(sources);
+        Cartridges.forEach(job, Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
             // A source that is free takes the copies of the next.
             if (repack(barcode, allowed.and(other -> !occupied.contains(other)))) {
                 occupied.remove(barcode);
@@ -100,6 +103,7 @@ public final class Repack {
         if (before.state() == State.UNSEEN) {
             throw new IOException("what it has is not known: run 'scoutfs tape rebuild' first");
         }
+
         if (!retire && isFree(before)) {
             return finish(barcode, " is free");
         }
@@ -115,7 +119,7 @@ public final class Repack {
         }
         MemberCopier copier = new MemberCopier(job, label, members, destinations);
         ReadBack readBack = new ReadBack(job, label);
-        for (int round = 1; !copy(copier, members, readBack, lost); round++) {
+        for (int round = 1; !copy(barcode, copier, members, readBack, lost); round++) {
             if (round == MAX_ROUNDS) {
                 throw new IOException("its copies were damaged " + round + " times; check the drives");
             }
@@ -129,13 +133,22 @@ public final class Repack {
         return finish(barcode, ": " + copied + giveUp(label, members, readBack));
     }
 
+    /** The copies of its former contents may be on cartridges whose records are just as old. */
+    private void requireKnownLabel(CartridgeTurns turns) throws IOException {
+        if (Cartridges.adoptLaterLabel(job, turns, false)) {
+            throw new IOException(
+                    "it has other contents than the warm place knew; repeat this after 'scoutfs tape rebuild --all'");
+        }
+    }
+
     /** The warm place may have gone back in time, so the cartridge is asked too. */
     private boolean isFree(CartridgeRecord record) throws IOException {
         if (record.state() != State.OPEN || data.lastArchive(record) > 0) {
             return false;
         }
         try (CartridgeTurns turns = Cartridges.turns(job, record.label())) {
-            new CartridgeScan(job, turns, record.last(), job::print).run();
+            requireKnownLabel(turns);
+            Cartridges.scan(job, turns, record.last(), job::print).run();
         }
         return Cartridges.record(job, record.label()).equals(record);
     }
@@ -155,16 +168,20 @@ public final class Repack {
     /** The writer checks the record when it has the cartridge. It may have been killed before it recorded archives. */
     private void close(Label label) throws IOException {
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+            requireKnownLabel(turns);
             Mount mount = turns.mount();
             data.cartridges().change(label, record -> record.atLeast(State.FULL));
             if (!Relabelling.isErased(mount, label)) {
-                new CartridgeScan(job, turns, Cartridges.record(job, label).last(), job::print).run();
+                Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
+                        .run();
+                // The scan may have gone to another drive, and that may have been the first to read the label.
+                requireKnownLabel(turns);
             }
         }
     }
 
     /** @return false if copies have to be made again */
-    private boolean copy(MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
+    private boolean copy(String barcode, MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
             throws IOException {
         if (!lost) {
             copier.fromCartridge();
@@ -173,13 +190,14 @@ public final class Repack {
         if (staging != null) {
             copier.fromElsewhere(staging);
         }
-        catalog = members.hasCatalog() ? copier.catalog() : List.of();
+        List<Address> catalog = members.hasCatalog() ? copier.catalog() : List.of();
+        catalogs.put(barcode, catalog);
         return readBack.run(members, catalog);
     }
 
     /** Names what keeps the cartridge from being given up. */
     private boolean isEmptied(Label label, NeededMembers members, ReadBack readBack) throws IOException {
-        for (Address archive : catalog) {
+        for (Address archive : catalogs.getOrDefault(label.barcode(), List.of())) {
             CartridgeRecord cartridge = data.cartridgeOf(archive);
             if (cartridge == null || !cartridge.isTrusted()) {
                 throw new IOException(

@@ -1,7 +1,8 @@
 /**
  * Looking after cartridges: {@link org.scoutfs.archive.tape.repack.CartridgeCheck} reads one whole,
  * {@link org.scoutfs.archive.tape.repack.Repack} empties some, and {@link org.scoutfs.archive.tape.repack.Losses} gives
- * one up. All run in the process that has the drives and the lock of the store, beside its writer and its recalls.
+ * one up. {@link org.scoutfs.archive.tape.repack.CartridgeUse} opens, closes and disables them. All run in the process
+ * that has the drives and the lock of the store, beside its writer and its recalls.
  *
  * <p>A cartridge is erased or forgotten only if the store has the index of each of its archives, and each member that
  * prune has not noted as dead has a copy that was read back from a sound cartridge. That is worked out from the control

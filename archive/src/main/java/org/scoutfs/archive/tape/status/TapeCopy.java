@@ -25,6 +25,12 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
         Address origin = TapeObject.origin(place);
         List<TapePiece> pieces =
                 origin == null ? List.of() : TapeStores.data(store).pieces(origin);
+        Address unread = origin == null || !pieces.isEmpty()
+                ? null
+                : TapeStores.data(store).unreadArchive(origin);
+        if (unread != null) {
+            return new TapeCopy(List.of(unread.barcode()), false, 0);
+        }
         Set<String> barcodes = new LinkedHashSet<>();
         boolean suspect = false;
         long verified = pieces.isEmpty() ? 0 : Long.MAX_VALUE;

@@ -56,7 +56,7 @@ final class TapeBatch implements AutoCloseable {
     private final FileResults files;
     private final TapeQueue queue;
     private final ExecutorService threads;
-    private final TapeCatalog catalog;
+    private final TapeCatalog.Keeper catalog;
     private final BooleanSupplier stop;
     private final Map<Long, Pieces> begun;
     private final Arena arena = Arena.ofConfined();
@@ -84,7 +84,7 @@ final class TapeBatch implements AutoCloseable {
             FileResults files,
             TapeQueue queue,
             ExecutorService threads,
-            TapeCatalog catalog,
+            TapeCatalog.Keeper catalog,
             Map<Long, Pieces> begun,
             BooleanSupplier stop) {
         this.volume = staging.volume();
@@ -98,9 +98,9 @@ final class TapeBatch implements AutoCloseable {
         this.stop = stop;
     }
 
-    /** Adds the oldest files of the queue. */
-    void writeRound(CartridgeWriter writer) throws FsException, IOException {
-        List<Item> items = queue.take(ROUND_FILES);
+    /** Adds the oldest files of the queue, which it may have to share with so many drives. */
+    void writeRound(CartridgeWriter writer, int drives) throws FsException, IOException {
+        List<Item> items = queue.take(ROUND_FILES, drives);
         items.forEach(item -> taken.put(item.ino(), item));
         List<Named> round = named(items);
         List<Long> small = round.stream()
@@ -184,7 +184,7 @@ final class TapeBatch implements AutoCloseable {
     private Result add(CartridgeWriter writer, Named file, VolumeFile.State state, TapeContents contents)
             throws FsException, IOException {
         long ino = file.item.ino();
-        catalog.writeIfNeeded(writer, stop);
+        catalog.beforeFile(writer, stop);
         if (begun.containsKey(ino)) {
             // going on reads all that is on tape already: not with each attempt that finds no cartridge or drive
             writer.cartridge();

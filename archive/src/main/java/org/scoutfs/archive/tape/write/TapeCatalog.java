@@ -1,6 +1,8 @@
 package org.scoutfs.archive.tape.write;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -19,7 +21,7 @@ import org.scoutfs.tape.cartridge.Label;
 
 /**
  * When the catalog of a tape store goes to tape. Only a new state is a reason, or a cartridge that gets files and has
- * no copy yet: so an idle agent moves no tape. The writer's thread, but for what says otherwise.
+ * no copy yet: so an idle agent moves no tape. The thread of the first writer, but for what says otherwise.
  */
 public final class TapeCatalog implements StateListener {
     /** The name under which its failures are reported as those of the store. */
@@ -58,6 +60,12 @@ public final class TapeCatalog implements StateListener {
     private long writtenNanos;
     private long failedNanos;
     private @Nullable Label covered;
+
+    /** Sees to it that the cartridge of one writer has the catalog. */
+    @FunctionalInterface
+    interface Keeper {
+        void beforeFile(CartridgeWriter writer, BooleanSupplier stop) throws IOException;
+    }
 
     /** @param once whether states wait for {@link #hurry} */
     TapeCatalog(ArchiveStore store, TapeSettings settings, boolean once, Host host, AgentLog log) {
@@ -148,7 +156,41 @@ public final class TapeCatalog implements StateListener {
         known = true;
     }
 
-    /** Before each file. */
+    /**
+     * For a further writer, on any thread. It only gives each cartridge its first copy, and leaves failures to the
+     * first writer.
+     */
+    Keeper ofFurtherWriter() {
+        Set<Label> seen = new HashSet<>();
+        return (writer, stop) -> {
+            if (latest != null
+                    && unreadable == null
+                    && seen.add(writer.cartridge())
+                    && !copies.isOn(writer.cartridge())) {
+                try {
+                    copies.write(writer, stop);
+                } catch (CatalogOnTape.SourceException _) {
+                    // The files are restored from the indexes.
+                }
+            }
+        };
+    }
+
+    /** Whether the latest state has the records of all files that were written, and is not on tape yet. */
+    boolean hasNewRecords() {
+        return recordsOfLatest > recordsOfLast && recordsOfLatest == records.get();
+    }
+
+    /** Whether a state can be expected soon after a batch. */
+    boolean followsBatches() {
+        return !once && !urgent && latest != null && !isPutOff();
+    }
+
+    boolean isUrgent() {
+        return urgent;
+    }
+
+    /** Before each file of the first writer. */
     void writeIfNeeded(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         if (latest == null || isPutOff()) {
             return;

@@ -1,13 +1,18 @@
 package org.scoutfs.archive.tape.write;
 
 import java.io.IOException;
-import java.util.HashMap;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.FileResults;
 import org.scoutfs.archive.copy.Result;
@@ -23,19 +28,24 @@ import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
  * The writer of a tape store. The archiver queues files and collects the results; one other thread calls {@link #turn},
- * which takes as long as there is something to write. So hours of writing hold up neither other stores nor the catalog.
+ * which takes as long as there is something to write. A large backlog gets further writers. So hours of writing hold up
+ * neither other stores nor the catalog.
  */
 public final class TapeCopies implements StoreWriter {
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Enough to close a bad cartridge and try the next. */
+    /** So long it keeps the drive after a batch for the state with its records, which would else need another load. */
+    private static final long STATE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** Enough to pass a bad cartridge and try the next. */
     private static final int MAX_FAILURES = 4;
 
     /** So many files get their records at a time. */
@@ -55,7 +65,11 @@ public final class TapeCopies implements StoreWriter {
     private final Libraries libraries;
     private final Host host;
     private final AgentLog log;
-    private final Map<Long, TapeBatch.Pieces> begun = new HashMap<>();
+    private final Map<Long, TapeBatch.Pieces> begun = new ConcurrentHashMap<>();
+    private final BooleanSupplier recallsWait;
+    private final AtomicLong confirmedArchives = new AtomicLong();
+    private final AtomicInteger furtherWriters = new AtomicInteger();
+
     private volatile boolean flushing;
     private volatile boolean writing;
     private volatile @Nullable IOException failure;
@@ -63,7 +77,7 @@ public final class TapeCopies implements StoreWriter {
     /** In a row, with no archive confirmed in between. */
     private volatile int failures;
 
-    private long notBeforeNanos;
+    private volatile long notBeforeNanos;
 
     public TapeCopies(
             ArchiveStore store,
@@ -71,8 +85,10 @@ public final class TapeCopies implements StoreWriter {
             FileResults files,
             ExecutorService threads,
             Libraries libraries,
+            BooleanSupplier recallsWait,
             boolean once,
             Host host) {
+        this.recallsWait = recallsWait;
         this.store = store;
         this.staging = staging;
         this.files = files;
@@ -164,7 +180,51 @@ public final class TapeCopies implements StoreWriter {
 
     /** Any thread. */
     public boolean isWriting() {
-        return writing;
+        return writing || furtherWriters.get() > 0;
+    }
+
+    /**
+     * Starts a further writer if a batch waits for it, and it would get a drive and a cartridge. One thread calls it.
+     */
+    public void addWriter(Consumer<Runnable> start, BooleanSupplier stop) throws IOException {
+        if (writing
+                && queue.hasBatch()
+                && failure == null
+                && furtherWriters.get() + 1 < drives()
+                && libraries.of(store).hasDriveForWork()
+                && CartridgeWriter.hasSpareCartridge(store, libraries)) {
+
+            furtherWriters.incrementAndGet();
+            start.accept(() -> {
+                try {
+                    attempt(() -> writeFurther(stop), stop);
+                } finally {
+                    furtherWriters.decrementAndGet();
+                }
+            });
+        }
+    }
+
+    /** {@code scoutfs tape write}: begins a batch, and waits until the files that wait now have their results. */
+    public void writeNow(Consumer<String> print, Consumer<String> progress, BooleanSupplier stop)
+            throws IOException, InterruptedException {
+        Set<Long> files = queue.makeDue();
+        int count = files.size();
+        notBeforeNanos = host.clock().nanoTime();
+        for (IOException before = failure; !files.isEmpty(); files.removeIf(ino -> !queue.contains(ino))) {
+            if (stop.getAsBoolean()) {
+                throw new InterruptedIOException("stopped");
+            }
+            if (!Objects.equals(failure, before)) {
+                requireProgress();
+            }
+            progress.accept(Counted.of(files.size(), "file") + " to write");
+            host.clock().sleep(10 * POLL_NANOS);
+        }
+        print.accept(
+                count == 0
+                        ? "no file waits for tape; a file joins the queue when it has settled"
+                        : "wrote the batch of " + Counted.of(count, "file"));
     }
 
     /**
@@ -185,41 +245,117 @@ public final class TapeCopies implements StoreWriter {
         if (host.clock().nanoTime() - notBeforeNanos < 0 || stop.getAsBoolean()) {
             return;
         }
+        attempt(
+                () -> {
+                    boolean batchFollows = queue.hasWaiting() && !catalog.isUrgent();
+                    if (filesAreDue || !batchFollows && catalog.isDue(false)) {
+                        writing = true;
+                        try {
+                            write(filesAreDue, stop);
+                        } finally {
+                            writing = false;
+                        }
+                        recovered();
+                    } else if (batchFollows) {
+                        libraries.of(store).keepLoaded(libraries.writers(store).last());
+                    } else if (failure != null && queue.size() == 0) {
+                        // the failure was that of a copy of the catalog which is no longer needed
+                        recovered();
+                    }
+                },
+                stop);
+    }
+
+    @FunctionalInterface
+    private interface Writing {
+        void run() throws FsException, IOException;
+    }
+
+    private void attempt(Writing work, BooleanSupplier stop) {
         try {
-            if (!filesAreDue && !catalog.isDue(false)) {
-                // the failure was that of a copy of the catalog which is no longer needed
-                if (failure != null && queue.size() == 0) {
-                    recovered();
-                }
-                return;
-            }
-            writing = true;
-            write(filesAreDue, stop);
-            recovered();
+            work.run();
         } catch (IOException e) {
             failed(e, stop);
         } catch (FsException e) {
             failed(new IOException("the volume fails: " + Failures.line(e), e), stop);
-        } finally {
-            writing = false;
         }
     }
 
     private void write(boolean withFiles, BooleanSupplier stop) throws FsException, IOException {
-        try (TapeBatch batch = new TapeBatch(store, staging, files, queue, threads, catalog, begun, stop);
-                CartridgeWriter writer = new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
-                    batch.confirmed(label, archive);
-                    recovered();
-                })) {
-            if (withFiles) {
+        try (TapeBatch batch = batch(catalog::writeIfNeeded, stop);
+                CartridgeWriter writer = writer(batch, stop)) {
+            boolean more = withFiles;
+            while (more) {
+                long before = confirmedArchives.get();
                 do {
-                    batch.writeRound(writer);
+                    batch.writeRound(writer, drives());
                 } while (queue.hasMore(flushing) && !stop.getAsBoolean());
-            } else {
+                writer.confirm();
+                more = confirmedArchives.get() > before && awaitState(writer, stop);
+            }
+            if (!withFiles) {
                 catalog.write(writer, stop);
             }
             writer.confirm();
         }
+    }
+
+    /** Writes the state with the records of a batch if that comes soon. Returns true if the next batch is due first. */
+    private boolean awaitState(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
+        long start = host.clock().nanoTime();
+        while (catalog.followsBatches()
+                && writer.isLoaded()
+                && host.clock().nanoTime() - start < STATE_NANOS
+                && !stop.getAsBoolean()
+                && !recallsWait.getAsBoolean()) {
+            if (queue.isDue(flushing)) {
+                return true;
+            }
+            if (!queue.hasDone() && catalog.hasNewRecords()) {
+                catalog.write(writer, stop);
+                break;
+            }
+            try {
+                host.clock().sleep(10 * POLL_NANOS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                break;
+            }
+        }
+        return false;
+    }
+
+    /** It ends with the backlog, and when other work waits for a drive. */
+    private void writeFurther(BooleanSupplier stop) throws FsException, IOException {
+        try (TapeBatch batch = batch(catalog.ofFurtherWriter(), stop);
+                CartridgeWriter writer = writer(batch, stop).withOwnCartridges()) {
+
+            while (queue.hasBatch() && !stop.getAsBoolean() && !writer.isInTheWay()) {
+                batch.writeRound(writer, drives());
+            }
+            writer.confirm();
+        } catch (NoCartridgeException e) {
+            // The first writer reports that, if it has none either.
+        }
+    }
+
+    private int drives() throws IOException {
+        return libraries.of(store).drivesForWork();
+    }
+
+    private TapeBatch batch(TapeCatalog.Keeper keeper, BooleanSupplier stop) {
+        return new TapeBatch(store, staging, files, queue, threads, keeper, begun, stop);
+    }
+
+    private CartridgeWriter writer(TapeBatch batch, BooleanSupplier stop) {
+        return new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
+            batch.confirmed(label, archive);
+            confirmedArchives.incrementAndGet();
+            if (archive.place().fileNumber() == 1) {
+                log.info(store.location() + " has begun the cartridge " + label.barcode());
+            }
+            recovered();
+        });
     }
 
     private void recovered() {

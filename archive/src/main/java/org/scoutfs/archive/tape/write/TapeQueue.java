@@ -5,10 +5,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.copy.StoreWriter.Done;
 import org.scoutfs.archive.copy.StoreWriter.Item;
@@ -115,10 +117,26 @@ final class TapeQueue {
         return isDue(now) || waitingBytes >= batchBytes / 8 + 1 || waiting.size() >= MORE_FILES;
     }
 
-    /** The oldest ones: so many, or a few batches' worth. */
-    synchronized List<Item> take(int maxFiles) {
+    /** Whether a further writer would have a batch of its own. */
+    synchronized boolean hasBatch() {
+        return waitingBytes >= batchBytes || waiting.size() >= BATCH_FILES;
+    }
+
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /** All that wait are due from now on. Returns the files in it. */
+    synchronized Set<Long> makeDue() {
+        waiting.replaceAll((_, file) -> new Waiting(file.item, clock.nanoTime() - waitNanos));
+        return new HashSet<>(all.keySet());
+    }
+
+    /** The oldest ones: so many, or a few batches' worth. It leaves each of the other drives as much. */
+    synchronized List<Item> take(int maxFiles, int drives) {
+        long maxBytes = Math.clamp(waitingBytes / drives, batchBytes, 8 * batchBytes);
         List<Item> items = new ArrayList<>();
-        for (long bytes = 0; !waiting.isEmpty() && items.size() < maxFiles && bytes / 8 < batchBytes; ) {
+        for (long bytes = 0; !waiting.isEmpty() && items.size() < maxFiles && bytes <= maxBytes; ) {
             items.add(waiting.pollFirstEntry().getValue().item);
             bytes += bytesOf(items.getLast().ino());
             waitingBytes -= bytesOf(items.getLast().ino());

@@ -84,9 +84,7 @@ class CartridgeJobsTest {
             assertThat(bench.command("label", "a1", "A2", "A3", "A4", "A5", "CLN001L1", "NONE", "d3", "D3"))
                     .contains("! A1 is not labelled", "of store foreign", "lacks their record", "write protected")
                     .contains(
-                            "belongs to the store other",
-                            "\nD3 is labelled\nfailed: A1 is not labelled",
-                            "; and 6 more problems");
+                            "belongs to the store other", "\nD3 is labelled\n", "\nfailed: A", "; and 6 more problems");
             assertThat(bench.command("label", "--blank", "1"))
                     .contains("A4 is skipped")
                     .endsWith("D1 is labelled");
@@ -220,10 +218,10 @@ class CartridgeJobsTest {
             bench.command("drain", bench.library.drive(0).serial());
             TapeAccess elsewhere =
                     new TapeAccess(() -> "host1", new SimulatedLibrary(bench.host, Timing.LTO9, 1, 2)::bus);
-            assertThat(new Attachment(null, 1L << 30, null).attach(bench.store(), elsewhere))
+            assertThat(new Attachment(null, 1L << 30, null).attach(bench.store(), elsewhere, bench.host))
                     .last()
                     .isEqualTo("an agent that runs on host0 keeps the former settings: restart it");
-            assertThat(new Attachment(null, null, null).attach(bench.store(), elsewhere))
+            assertThat(new Attachment(null, null, null).attach(bench.store(), elsewhere, bench.host))
                     .last()
                     .asString()
                     .contains("restart them on all hosts");
@@ -235,7 +233,8 @@ class CartridgeJobsTest {
 
             agent.kill();
             bench.place().put("tape/settings", new byte[] {1});
-            assertThat(new Attachment(null, null, 5L).attach(ArchiveStore.open(bench.place(), 1), elsewhere))
+            assertThat(new Attachment(null, null, 5L)
+                            .attach(ArchiveStore.open(bench.place(), 1), elsewhere, bench.host))
                     .hasSize(2);
             assertThat(TapeStores.data(bench.store()).settings().waitSeconds()).isEqualTo(5);
         });

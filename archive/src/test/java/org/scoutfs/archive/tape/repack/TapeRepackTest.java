@@ -27,6 +27,7 @@ import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
+import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.tape.rebuild.WarmPlace;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Address;
@@ -123,7 +124,8 @@ class TapeRepackTest {
             ScsiBus bus = site.access(0).bus().get();
             String changer = Library.find(bus, null);
             try (Library library = Library.open(bus, changer, site.host, site.log::info)) {
-                new Rebuild(library, site.host, silent).run(List.of(place), TapeFixture.TAPE_HOST, changer);
+                new Rebuild(library, 2, site.host, Scope.UNSEEN, silent)
+                        .run(List.of(place), TapeFixture.TAPE_HOST, changer);
             }
 
             assertThat(new Catalog(jobs.store().storage(), site.host.clock()).latest())

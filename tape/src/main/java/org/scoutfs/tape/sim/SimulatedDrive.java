@@ -12,7 +12,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
@@ -36,6 +38,7 @@ public final class SimulatedDrive implements ScsiDevice {
     private static final int NO_MEDIUM = 0x2_3a_00;
     private static final int END_OF_DATA = 0x8_00_05;
     private static final int END_NOT_FOUND = 0x3_14_03;
+    static final int CLEANING = 0x2_30_03;
 
     /** What can befall a command. */
     public enum Fault {
@@ -68,6 +71,13 @@ public final class SimulatedDrive implements ScsiDevice {
     private final Set<Integer> unsupported = new HashSet<>();
     private final Set<Integer> alerts = new HashSet<>();
 
+    private final Reservations reservations = new Reservations();
+    private final Map<Integer, ScsiDevice> ports = new ConcurrentHashMap<>();
+    private volatile boolean dirty;
+    private volatile boolean lacksKey;
+    private volatile boolean newTapeIsError;
+    private volatile int notice;
+    private volatile long cleanedNanos;
     private @Nullable SimulatedCartridge cartridge;
     private @Nullable Transport transport;
     private @Nullable String refusedSuffix;
@@ -81,6 +91,7 @@ public final class SimulatedDrive implements ScsiDevice {
         this.host = host;
         this.timing = timing;
         this.serial = serial;
+        this.cleanedNanos = host.clock().nanoTime();
     }
 
     /** As an operator or the robot does it. The drive threads the cartridge by itself. */
@@ -133,6 +144,67 @@ public final class SimulatedDrive implements ScsiDevice {
         locked(() -> refusedSuffix = suffix);
     }
 
+    /** A dirty drive fails to read or write any block, with the errors of a bad cartridge. */
+    public void setDirty(boolean on) {
+        dirty = on;
+    }
+
+    /** Whether the library's key server is down, so that no block can be read or written. */
+    public void setLacksKey(boolean on) {
+        lacksKey = on;
+    }
+
+    /** Makes it answer 3/14/03 on a tape that was never written, as HP's LTO-4 does. */
+    public void reportNewTapeAsError() {
+        newTapeIsError = true;
+    }
+
+    /** The next read or write gets this unit attention, such as {@code 0x6_2a_12}, and nothing else happens. */
+    public void announce(int sense) {
+        notice = sense;
+    }
+
+    /** The library has put its cleaning cartridge in. */
+    void clean(long nanos) {
+        cleanedNanos = host.clock().nanoTime() + nanos;
+    }
+
+    boolean isBeingCleaned() {
+        return host.clock().nanoTime() - cleanedNanos < 0;
+    }
+
+    /** Returns another path to this drive. The drive itself is port 0. */
+    public ScsiDevice port(int number) {
+        return number == 0 ? this : ports.computeIfAbsent(number, Port::new);
+    }
+
+    private final class Port implements ScsiDevice {
+        private final int number;
+
+        Port(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public String name() {
+            return SimulatedDrive.this.name() + " port " + (char) ('a' + number);
+        }
+
+        @Override
+        public int maxTransferBytes() {
+            return MAX_BLOCK_BYTES;
+        }
+
+        @Override
+        public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout)
+                throws IOException {
+            return receive(number, cdb, data);
+        }
+
+        @Override
+        public void close() {}
+    }
+
     /** Sets a TapeAlert flag, until it is read. */
     public void alert(int flag) {
         locked(() -> alerts.add(flag));
@@ -158,6 +230,10 @@ public final class SimulatedDrive implements ScsiDevice {
 
     @Override
     public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) throws IOException {
+        return receive(0, cdb, data);
+    }
+
+    private Result receive(int port, byte[] cdb, MemorySegment data) throws IOException {
         lock.lock();
         try {
             if (!connected) {
@@ -166,10 +242,10 @@ public final class SimulatedDrive implements ScsiDevice {
             counts[cdb[0] & 0xff]++;
             Fault now = fault;
             if (now == null || commandsBeforeFault-- > 0) {
-                return answer(cdb, data);
+                return answer(port, cdb, data);
             }
             fault = null;
-            return suffer(now, cdb, data);
+            return suffer(now, port, cdb, data);
         } finally {
             lock.unlock();
         }
@@ -197,26 +273,29 @@ public final class SimulatedDrive implements ScsiDevice {
         }
     }
 
-    private void thread(SimulatedCartridge threaded) {
-        transport = new Transport(threaded, host.clock(), timing);
+    private Transport thread(SimulatedCartridge threaded) {
+        Transport tape = new Transport(threaded, host.clock(), timing);
+        transport = tape;
         readyNanos = host.clock().nanoTime() + Timing.nanos(timing.loadSeconds());
         attention = Replies.MEDIUM_CHANGED;
+        return tape;
     }
 
-    private Result suffer(Fault now, byte[] cdb, MemorySegment data) throws IOException {
+    private Result suffer(Fault now, int port, byte[] cdb, MemorySegment data) throws IOException {
         switch (now) {
             case RESET -> {
                 reset(true);
-                return answer(cdb, data);
+                return answer(port, cdb, data);
             }
             case WRITE_ERROR -> {
-                return failToWrite() ? Replies.deferred(0x3_0c_00) : answer(cdb, data);
+                return failToWrite() ? Replies.deferred(0x3_0c_00) : answer(port, cdb, data);
             }
             case POWER_FAILURE -> {
                 reset(false);
+                reservations.losePower();
                 readyNanos = host.clock().nanoTime() + Timing.nanos(timing.loadSeconds());
             }
-            case LOST_ANSWER -> answer(cdb, data);
+            case LOST_ANSWER -> answer(port, cdb, data);
             case KILL -> {
                 connected = false;
                 throw new Killed();
@@ -246,7 +325,7 @@ public final class SimulatedDrive implements ScsiDevice {
         return true;
     }
 
-    private Result answer(byte[] cdb, MemorySegment data) {
+    private Result answer(int port, byte[] cdb, MemorySegment data) {
         int opcode = cdb[0] & 0xff;
         if (opcode == 0x12) {
             return Replies.inquiry(cdb, data, 1, PRODUCT, serial);
@@ -260,16 +339,25 @@ public final class SimulatedDrive implements ScsiDevice {
         if (unsupported.contains(opcode)) {
             return check(Replies.UNKNOWN_COMMAND);
         }
+        if (opcode == 0x5f) {
+            return reservations.answer(port, cdb, data);
+        }
+        if (reservations.excludes(port) && opcode != 0x05 && opcode != 0x4d) {
+            return Reservations.CONFLICT;
+        }
+        if (isBeingCleaned() && opcode != 0x4d) {
+            return check(CLEANING);
+        }
         return switch (opcode) {
             case 0x05 ->
                 Replies.data(ByteBuffer.allocate(6).putInt(MAX_BLOCK_BYTES).putShort((short) 1), data);
             case 0x15 -> data.get(ValueLayout.JAVA_INT_UNALIGNED, 8) == 0 ? good(12) : check(0x5_26_00);
-            case 0x1a -> modeSense(data);
+            case 0x1a -> modeSense(cdb[2] & 0x3f, data);
             case 0x1b -> loadOrUnload((cdb[4] & 1) != 0);
             case 0x4d -> logSense(cdb[2] & 0x3f, data);
             default ->
                 transport != null && ready
-                        ? isRefused(transport.cartridge) ? check(0x2_30_00) : onTape(transport, cdb, data)
+                        ? onTape(transport, cdb, data)
                         : check(transport != null ? 0x2_04_01 : cartridge != null ? 0x2_04_02 : NO_MEDIUM);
         };
     }
@@ -278,9 +366,32 @@ public final class SimulatedDrive implements ScsiDevice {
         return refusedSuffix != null && loaded.barcode().endsWith(refusedSuffix);
     }
 
-    private static Result onTape(Transport tape, byte[] cdb, MemorySegment data) {
+    /** The sense with which a command fails before it touches the tape; 0 if it does not. */
+    private int obstacle(Transport tape, int opcode) {
+        boolean hasBlock = tape.position < tape.cartridge.size()
+                && !tape.cartridge.objects.get(tape.position).isFilemark();
+        if (isRefused(tape.cartridge) || !tape.cartridge.loadable) {
+            return tape.cartridge.loadable ? 0x2_30_00 : 0x3_53_00;
+        }
+        if (opcode == READ && newTapeIsError && tape.cartridge.size() == 0) {
+            return END_NOT_FOUND;
+        }
+        if (opcode != WRITE && !(opcode == READ && hasBlock)) {
+            return 0;
+        }
+        int announced = notice;
+        notice = 0;
+        return announced != 0 ? announced : lacksKey ? 0x7_ee_0e : !dirty ? 0 : opcode == READ ? 0x3_11_00 : 0x3_0c_00;
+    }
+
+    private Result onTape(Transport tape, byte[] cdb, MemorySegment data) {
+        int obstacle = obstacle(tape, cdb[0] & 0xff);
+        if (obstacle != 0) {
+            return check(obstacle);
+        }
         return switch (cdb[0] & 0xff) {
             case 0x00 -> good(0);
+            case 0x04 -> format(tape);
             case REWIND -> locate(tape, 0);
             case READ -> cdb[1] == 0 ? read(tape, data.asSlice(0, field(cdb, 2, 3))) : check(INVALID_FIELD);
             case WRITE -> cdb[1] == 0 ? write(tape, data.asSlice(0, field(cdb, 2, 3))) : check(INVALID_FIELD);
@@ -298,10 +409,23 @@ public final class SimulatedDrive implements ScsiDevice {
         };
     }
 
-    private Result modeSense(MemorySegment data) {
-        boolean protect = cartridge != null && cartridge.writeProtected;
-        return Replies.data(
-                ByteBuffer.allocate(12).put(new byte[] {11, 0, (byte) (protect ? 0x90 : 0x10), 8, 0x60}), data);
+    private Result modeSense(int page, MemorySegment data) {
+        boolean protect = cartridge != null && cartridge.isProtected();
+        ByteBuffer mode = ByteBuffer.allocate(page == 0x11 ? 28 : 12);
+        mode.put(new byte[] {(byte) (mode.capacity() - 1), 0, (byte) (protect ? 0x90 : 0x10), 8, 0x60});
+        if (page == 0x11) {
+            mode.put(12, new byte[] {0x11, 14, 3, (byte) (cartridge != null && cartridge.partitioned ? 1 : 0)});
+        }
+        return Replies.data(mode, data);
+    }
+
+    private static Result format(Transport tape) {
+        if (tape.position != 0 || tape.cartridge.isProtected()) {
+            return check(tape.position != 0 ? 0x5_3b_0c : 0x7_27_00);
+        }
+        tape.cartridge.cutAt(0);
+        tape.cartridge.partitioned = false;
+        return good(0);
     }
 
     private Result logSense(int page, MemorySegment data) {
@@ -315,7 +439,7 @@ public final class SimulatedDrive implements ScsiDevice {
         if (page != 0x31) {
             return check(INVALID_FIELD);
         }
-        long total = cartridge == null ? 0 : cartridge.earlyWarningBytes;
+        long total = cartridge == null ? 0 : cartridge.warningBytes();
         long left = cartridge == null ? 0 : Math.max(0, total - cartridge.usedBytes());
         ByteBuffer mebibytes = ByteBuffer.allocate(20).putInt(page << 24 | 16);
         mebibytes.putInt(1 << 16 | 4).putInt((int) (left >> 20));
@@ -327,11 +451,9 @@ public final class SimulatedDrive implements ScsiDevice {
             return check(NO_MEDIUM);
         }
         if (load) {
-            if (transport == null) {
-                thread(cartridge);
-            }
+            Transport tape = transport == null ? thread(cartridge) : transport;
             Replies.pass(host.clock(), readyNanos - host.clock().nanoTime());
-            return locate(transport, 0);
+            return locate(tape, 0);
         }
         if (cartridge.stuck) {
             return check(0x3_53_00);
@@ -350,23 +472,21 @@ public final class SimulatedDrive implements ScsiDevice {
             return end(tape, asked);
         }
         Recorded object = tape.cartridge.objects.get(tape.position);
+        int length = Math.min(asked, object.length());
+        boolean readable = tape.cartridge.read(tape.position, into.asSlice(0, length));
         tape.readOn();
-        if (!object.readable()) {
+        if (!readable) {
             return check(0x3_11_00, 0, asked, 0);
         }
         if (object.isFilemark()) {
             return check(0x0_00_01, Replies.FILEMARK, asked, 0);
         }
-        int length = Math.min(asked, object.length());
-        int kept = Math.min(length, object.kept().length);
-        MemorySegment.copy(MemorySegment.ofArray(object.kept()), 0, into, 0, kept);
-        into.asSlice(kept, length - kept).fill((byte) 0);
         return object.length() == asked ? good(asked) : check(0, Replies.WRONG_LENGTH, asked - object.length(), length);
     }
 
     private static Result write(Transport tape, MemorySegment block) {
         int length = (int) block.byteSize();
-        if (tape.cartridge.writeProtected) {
+        if (tape.cartridge.isProtected()) {
             return check(0x7_27_00);
         }
         if (tape.bytes() + length > tape.cartridge.capacityBytes) {
@@ -377,7 +497,7 @@ public final class SimulatedDrive implements ScsiDevice {
     }
 
     private static Result writeFilemarks(Transport tape, long count, boolean immediate) {
-        if (tape.cartridge.writeProtected) {
+        if (tape.cartridge.isProtected()) {
             return check(0x7_27_00);
         }
         for (long i = 0; i < count; i++) {

@@ -45,7 +45,7 @@ final class Transport {
     }
 
     boolean isPastEarlyWarning() {
-        return bytes() > cartridge.earlyWarningBytes;
+        return bytes() > cartridge.warningBytes();
     }
 
     /** An empty block is a filemark. Returns when the buffer has room for it. */

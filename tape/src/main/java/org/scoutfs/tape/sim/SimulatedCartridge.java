@@ -1,12 +1,16 @@
 package org.scoutfs.tape.sim;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.IntBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /** A row of blocks and filemarks. Tests change it only while no command is in flight. */
 public final class SimulatedCartridge {
@@ -32,6 +36,8 @@ public final class SimulatedCartridge {
     boolean endIsMarked = true;
     boolean writeProtected;
     boolean stuck;
+    boolean loadable = true;
+    boolean partitioned;
     int loads;
 
     /** So many objects were on the tape when the drive last said that its buffer is empty. */
@@ -39,6 +45,12 @@ public final class SimulatedCartridge {
 
     private final String barcode;
     private boolean keepsContents = true;
+
+    /** Null if it is in memory. */
+    private @Nullable CartridgeFolder folder;
+
+    /** With a folder, the bytes before each tape file. */
+    private final List<Long> fileStarts = new ArrayList<>(List.of(0L));
 
     public SimulatedCartridge(String barcode) {
         this(barcode, LTO9_BYTES - (16L << 30), LTO9_BYTES);
@@ -48,6 +60,18 @@ public final class SimulatedCartridge {
         this.barcode = barcode;
         this.earlyWarningBytes = earlyWarningBytes;
         this.capacityBytes = capacityBytes;
+    }
+
+    /** Makes one whose blocks are in a folder. */
+    static SimulatedCartridge in(Path path, long earlyWarningBytes, long capacityBytes) throws IOException {
+        SimulatedCartridge cartridge =
+                new SimulatedCartridge(path.getFileName().toString(), earlyWarningBytes, capacityBytes);
+        cartridge.folder = new CartridgeFolder(path);
+        for (IntBuffer lengths = cartridge.folder.lengths(); lengths.hasRemaining(); ) {
+            cartridge.add(lengths.get(), NOTHING);
+        }
+        cartridge.flushed = cartridge.size();
+        return cartridge;
     }
 
     public String barcode() {
@@ -67,6 +91,36 @@ public final class SimulatedCartridge {
     /** Neither a drive nor the robot gets it out of where it is. */
     public void setStuck(boolean on) {
         stuck = on;
+    }
+
+    /** If it is not, each drive fails to thread it, as with a broken leader. */
+    public void setLoadable(boolean on) {
+        loadable = on;
+    }
+
+    /** Gives it the two partitions of LTFS. Until it is formatted, the early warning comes after a hundredth of it. */
+    public void partition() {
+        partitioned = true;
+    }
+
+    boolean isProtected() {
+        return writeProtected || folder != null && folder.isProtected();
+    }
+
+    long warningBytes() {
+        return partitioned ? earlyWarningBytes / 100 : earlyWarningBytes;
+    }
+
+    /** Reads the beginning of a block. Returns false if it is damaged. */
+    boolean read(int position, MemorySegment into) {
+        Recorded block = objects.get(position);
+        if (folder != null) {
+            return folder.read(block.file, bytesBefore(position) - fileStarts.get(block.file), into);
+        }
+        int kept = (int) Math.min(into.byteSize(), block.kept.length);
+        MemorySegment.copy(MemorySegment.ofArray(block.kept), 0, into, 0, kept);
+        into.asSlice(kept).fill((byte) 0);
+        return block.readable;
     }
 
     /** A medium error for each read of this block or filemark. */
@@ -177,6 +231,11 @@ public final class SimulatedCartridge {
 
     /** An empty block is a filemark. */
     void append(MemorySegment block) {
+        if (folder != null) {
+            folder.append(filemarks(), usedBytes() - fileStarts.getLast(), block);
+            add((int) block.byteSize(), NOTHING);
+            return;
+        }
         boolean first = objects.isEmpty() || objects.getLast().isFilemark();
         long keep = keepsContents ? block.byteSize() : first ? Math.min(HEAD_BYTES, block.byteSize()) : 0;
         while (keep >= HEAD_BYTES && MemorySegment.mismatch(block, keep - HEAD_BYTES, keep, ZEROS, 0, HEAD_BYTES) < 0) {
@@ -186,8 +245,15 @@ public final class SimulatedCartridge {
             keep--;
         }
         byte[] kept = keep == 0 ? NOTHING : block.asSlice(0, keep).toArray(ValueLayout.JAVA_BYTE);
-        objects.add(new Recorded((int) block.byteSize(), kept, filemarks(), usedBytes() + block.byteSize(), true));
+        add((int) block.byteSize(), kept);
+    }
+
+    private void add(int length, byte[] kept) {
+        objects.add(new Recorded(length, kept, filemarks(), usedBytes() + length, true));
         endIsMarked = true;
+        if (length == 0 && folder != null) {
+            fileStarts.add(usedBytes());
+        }
     }
 
     /** Returns what is cut off. */
@@ -196,6 +262,10 @@ public final class SimulatedCartridge {
         List<Recorded> cut = List.copyOf(tail);
         tail.clear();
         flushed = Math.min(flushed, position);
+        if (folder != null) {
+            folder.cutAt(position, filemarks());
+            fileStarts.subList(filemarks() + 1, fileStarts.size()).clear();
+        }
         return cut;
     }
 }

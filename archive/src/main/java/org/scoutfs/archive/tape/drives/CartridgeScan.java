@@ -1,15 +1,13 @@
-package org.scoutfs.archive.tape.repack;
+package org.scoutfs.archive.tape.drives;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
-import org.scoutfs.archive.tape.drives.CartridgeReader;
-import org.scoutfs.archive.tape.drives.CartridgeTurns;
-import org.scoutfs.archive.tape.jobs.JobContext;
-import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Reason;
 import org.scoutfs.tape.cartridge.Archive;
@@ -23,11 +21,11 @@ import org.scoutfs.tape.library.Mount;
 /**
  * Reads tape files, records the archives that the store lacks, and makes the cartridge suspect at damage. One thread.
  */
-final class CartridgeScan {
+public final class CartridgeScan {
     /** In a row, of the drive. */
-    private static final int MAX_FAILURES = 3;
+    private static final int MAX_FAILURES = 4;
 
-    private final JobContext job;
+    private final Consumer<String> progress;
     private final TapeData data;
     private final CartridgeTurns turns;
     private final Label label;
@@ -55,10 +53,10 @@ final class CartridgeScan {
      * @param after it begins behind this archive
      * @param report gets a line for each damage
      */
-    CartridgeScan(JobContext job, CartridgeTurns turns, Place after, Consumer<String> report) {
+    public CartridgeScan(CartridgeTurns turns, Place after, Consumer<String> report, Consumer<String> progress) {
         this.report = report;
-        this.job = job;
-        this.data = TapeStores.data(job.store());
+        this.progress = progress;
+        this.data = turns.data();
         this.turns = turns;
         this.label = turns.label();
         this.last = after;
@@ -66,14 +64,16 @@ final class CartridgeScan {
     }
 
     /** @throws IOException if the drive or the warm place fails, which says nothing about the cartridge */
-    void run() throws IOException {
+    public void run() throws IOException {
         for (int failures = 0; ; turns.close()) {
-            job.requireGoingOn();
+            if (turns.isStopped()) {
+                throw new InterruptedIOException("stopped");
+            }
             Mount mount = turns.mount();
             int first = next;
-            Cartridges.record(job, label);
+            CartridgeRecord _ = record();
             try {
-                open(mount).scan(last, this::visit);
+                scan(mount);
                 return;
             } catch (Break e) {
                 if (e.getCause() instanceof IOException cause) {
@@ -81,7 +81,7 @@ final class CartridgeScan {
                 }
             } catch (IOException e) {
                 mount.failed(e);
-                if (CartridgeReader.isDamage(e)) {
+                if (CartridgeReader.isDamage(e) && (!CartridgeReader.isMediumError(e) || mount.confirmsDamage())) {
                     damaged(Reason.of(e));
                     return;
                 }
@@ -93,20 +93,43 @@ final class CartridgeScan {
         }
     }
 
+    private void scan(Mount mount) throws IOException {
+        try {
+            open(mount).scan(last, file -> visit(mount, file));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private CartridgeRecord record() throws IOException {
+        CartridgeRecord record = data.cartridges().get(label.barcode());
+        if (record == null || !record.label().equals(label)) {
+            throw new IOException("the cartridge " + label.barcode() + " was labelled anew or retired meanwhile");
+        }
+        return record;
+    }
+
     private Cartridge open(Mount mount) throws IOException {
         try {
-            return Cartridge.open(mount.drive(), label.store());
+            Cartridge cartridge = Cartridge.open(mount.drive(), label.store());
+            mount.noteRead();
+            return cartridge;
         } catch (TapeException e) {
             if (!CartridgeReader.isDamage(e)) {
                 throw e;
             }
             mount.failed(e);
+            CartridgeReader.requireSettled(mount, Reason.of(e));
             damaged("its label: " + Reason.of(e));
             return Cartridge.assume(mount.drive(), label);
         }
     }
 
-    private void visit(TapeFile file) {
+    private void visit(Mount mount, TapeFile file) {
+        if (file.number() >= next && file.state() == TapeFile.State.DAMAGED && !mount.confirmsDamage()) {
+            throw new UncheckedIOException(
+                    new DoubtedDriveException(mount, "tape file " + file.number() + ": " + file.problem()));
+        }
         try {
             // After a failure of the drive, damaged files come again.
             if (file.number() >= next) {
@@ -121,13 +144,13 @@ final class CartridgeScan {
             last = archive.place();
         }
         // It goes on only behind an archive whose header can be found again.
-        if (job.isStopped() || last.fileNumber() == file.number() && turns.isOver()) {
+        if (turns.isStopped() || last.fileNumber() == file.number() && turns.isOver()) {
             throw new Break(null);
         }
     }
 
     private void judge(TapeFile file) throws IOException {
-        CartridgeRecord record = Cartridges.record(job, label);
+        CartridgeRecord record = record();
         Archive found = file.archive();
         Archive known = data.archive(label, file.number());
         boolean behind = file.number() > record.last().fileNumber();
@@ -152,7 +175,7 @@ final class CartridgeScan {
         } else {
             damaged("tape file " + file.number() + ": " + problem);
         }
-        job.progress(label.barcode() + ": read " + ByteSizes.humanSpaced(bytes) + ", tape file " + file.number()
+        progress.accept(label.barcode() + ": read " + ByteSizes.humanSpaced(bytes) + ", tape file " + file.number()
                 + " of " + Math.max(file.number(), record.last().fileNumber()));
     }
 
@@ -166,31 +189,31 @@ final class CartridgeScan {
                 || found.position() != Place.UNKNOWN && known.position() != found.position();
     }
 
-    void damaged(String why) throws IOException {
+    public void damaged(String why) throws IOException {
         problems++;
         report.accept("cartridge " + label.barcode() + ": " + why);
         data.cartridges().change(label, record -> record.failed(why).atLeast(CartridgeRecord.State.SUSPECT));
     }
 
-    boolean isSound(int fileNumber) {
+    public boolean isSound(int fileNumber) {
         return sound.get(fileNumber);
     }
 
     /** The first tape file that it has not met. */
-    int end() {
+    public int end() {
         return next;
     }
 
-    boolean hasProblems() {
+    public boolean hasProblems() {
         return problems > 0;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** How many indexes the store lacked. */
-    int recorded() {
+    public int recorded() {
         return recorded;
     }
 }

@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class SimulatedLibrary implements ScsiDevice {
 
     private static final int TAG_BYTES = 36;
     private static final int IDENTIFIER_BYTES = 36;
+
+    /** As large libraries do, it refuses the status of more elements at once. */
+    private static final int MAX_ELEMENTS = 200;
 
     private record Range(int first, int count) {
         boolean has(int address) {
@@ -54,6 +59,9 @@ public final class SimulatedLibrary implements ScsiDevice {
     private int attention = Replies.WAS_RESET;
     private volatile boolean doorOpen;
     private volatile boolean hasIdentifiers = true;
+    private volatile boolean hasMediaIds = true;
+    private volatile boolean hasSecondPorts;
+    private volatile long cleaningNanos;
     private volatile @Nullable Fault fault;
     private long commandsBeforeFault;
 
@@ -86,7 +94,44 @@ public final class SimulatedLibrary implements ScsiDevice {
     public SimulatedBus bus() {
         List<ScsiDevice> devices = new ArrayList<>(drives.reversed());
         devices.add(this);
+        if (hasSecondPorts) {
+            drives.forEach(drive -> devices.add(drive.port(1)));
+        }
         return new SimulatedBus(devices, unplugged, users);
+    }
+
+    /** For a process on a second host of the SAN, which only reservations keep from the drives. */
+    public SimulatedBus busOfOtherHost() {
+        List<ScsiDevice> devices = new ArrayList<>(List.of(this));
+        drives.forEach(drive -> devices.add(drive.port(2)));
+        return new SimulatedBus(devices, unplugged, new ConcurrentHashMap<>());
+    }
+
+    /** Later buses have two paths to each drive. */
+    public void connectSecondPorts() {
+        hasSecondPorts = true;
+    }
+
+    /** Whether it reports barcodes of eight characters, or only their first six. */
+    public void setMediaIds(boolean on) {
+        hasMediaIds = on;
+    }
+
+    /** It cleans the next drive that a cartridge leaves, for so long. */
+    public void cleanNextDrive(Duration time) {
+        cleaningNanos = time.toNanos();
+    }
+
+    /** Returns the cartridges by their addresses. */
+    SortedMap<Integer, SimulatedCartridge> places() {
+        SortedMap<Integer, SimulatedCartridge> places = new TreeMap<>(shelved);
+        for (int i = 0; i < drives.size(); i++) {
+            SimulatedCartridge loaded = drives.get(i).cartridge();
+            if (loaded != null) {
+                places.put(FIRST_DRIVE + i, loaded);
+            }
+        }
+        return places;
     }
 
     /** Takes a drive or this changer off the host, or brings it back. */
@@ -278,6 +323,9 @@ public final class SimulatedLibrary implements ScsiDevice {
         if (!canHold(from) || !canHold(to)) {
             return check(0x5_21_01);
         }
+        if (isBeingCleaned(from) || isBeingCleaned(to)) {
+            return check(SimulatedDrive.CLEANING);
+        }
         SimulatedCartridge cartridge = at(from);
         if (cartridge == null || at(to) != null) {
             return check(cartridge == null ? 0x5_3b_0e : 0x5_3b_0d);
@@ -292,6 +340,10 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
         if (source != null) {
             source.remove();
+            if (cleaningNanos > 0) {
+                source.clean(cleaningNanos);
+                cleaningNanos = 0;
+            }
         } else {
             shelved.remove(from);
             sources.put(cartridge, from);
@@ -307,7 +359,7 @@ public final class SimulatedLibrary implements ScsiDevice {
 
     private Result status(byte[] cdb, MemorySegment data) {
         int type = cdb[1] & 0xf;
-        if (type < 1 || type > ranges.size()) {
+        if (type < 1 || type > ranges.size() || field(cdb, 4, 2) > MAX_ELEMENTS) {
             return check(Replies.INVALID_FIELD);
         }
         Range range = ranges.get(type - 1);
@@ -329,7 +381,7 @@ public final class SimulatedLibrary implements ScsiDevice {
     }
 
     private void describe(int address, ByteBuffer into, boolean tags, boolean identifiers) {
-        SimulatedCartridge cartridge = at(address);
+        SimulatedCartridge cartridge = isBeingCleaned(address) ? new SimulatedCartridge("CLN001L1") : at(address);
         SimulatedDrive drive = driveAt(address);
         boolean reachable = address != ROBOT && (drive == null || !drive.isThreaded());
         into.putShort(0, (short) address).put(2, (byte) ((cartridge != null ? 1 : 0) | (reachable ? 8 : 0)));
@@ -337,7 +389,10 @@ public final class SimulatedLibrary implements ScsiDevice {
             Integer source = sources.get(cartridge);
             into.put(9, (byte) (source != null ? 0x81 : 1)).putShort(10, source != null ? source.shortValue() : 0);
             if (tags) {
-                into.put(12, Replies.padded(cartridge.barcode(), 32));
+                String barcode = cartridge.barcode();
+                into.put(
+                        12,
+                        Replies.padded(hasMediaIds || barcode.length() != 8 ? barcode : barcode.substring(0, 6), 32));
             }
         }
         if (identifiers && drive != null) {
@@ -347,7 +402,12 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
-    private boolean canHold(int address) {
+    private boolean isBeingCleaned(int address) {
+        SimulatedDrive drive = driveAt(address);
+        return drive != null && drive.isBeingCleaned();
+    }
+
+    boolean canHold(int address) {
         return address != ROBOT && ranges.stream().anyMatch(range -> range.has(address));
     }
 

@@ -1,0 +1,145 @@
+package org.scoutfs.app.tape;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
+import org.scoutfs.archive.tape.cartridges.DeadCopies;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.status.TapeCopy;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.output.Row;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/** What {@code scoutfs tape files} and {@code where} show. It reads only the warm places, and closes the stores. */
+final class CopyRows {
+    private CopyRows() {}
+
+    static void files(List<ArchiveStore> stores, List<String> barcodes, Output out) throws FsException, IOException {
+        try {
+            for (String typed : barcodes) {
+                boolean known = false;
+                for (ArchiveStore store : stores) {
+                    CartridgeRecords records = TapeStores.data(store).cartridges();
+                    CartridgeRecord record = records.get(Barcodes.resolve(typed, new TreeSet<>(records.barcodes())));
+                    if (record != null) {
+                        known = true;
+                        files(store, record, out);
+                    }
+                }
+                if (!known) {
+                    throw new FsException(
+                            Errno.EINVAL,
+                            "no store has the cartridge " + typed + "; 'scoutfs tape status' lists theirs");
+                }
+            }
+        } finally {
+            stores.forEach(ArchiveStore::close);
+        }
+    }
+
+    private static void files(ArchiveStore store, CartridgeRecord cartridge, Output out)
+            throws FsException, IOException {
+        TapeData data = TapeStores.data(store);
+        DeadCopies notes = TapeStores.deadCopies(store);
+        boolean complete = cartridge.state() != CartridgeRecord.State.UNSEEN;
+        for (int number = 1, last = data.lastArchive(cartridge); number <= last; number++) {
+            Archive archive = data.archive(cartridge.label(), number);
+            if (archive == null) {
+                complete = false;
+                continue;
+            }
+            Set<Long> dead =
+                    notes.of(Address.of(cartridge.label(), archive.place(), 0).archive());
+            for (Member member : archive.members()) {
+                if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid()) {
+                    out.row(row(cartridge.barcode(), number, member, !dead.contains(member.offset())));
+                }
+            }
+        }
+        if (!complete) {
+            throw new FsException(
+                    Errno.EIO,
+                    "the store lacks indexes of " + cartridge.barcode() + ", so it may have more files; 'scoutfs tape "
+                            + (cartridge.state() == CartridgeRecord.State.UNSEEN ? "rebuild" : "verify")
+                            + "' reads them");
+        }
+    }
+
+    private static Row row(String barcode, int tapeFile, Member member, boolean needed) {
+        SourceFile file = member.file();
+        String path = "/" + NameText.decode(file.path().bytes());
+        String piece = member.piece() == 0 && member.isLastPiece() ? "" : " (piece " + (member.piece() + 1) + ")";
+        return NamedValues.shownAs("%s  %5d  %10s  %s%s%s\n"
+                        .formatted(
+                                barcode,
+                                tapeFile,
+                                ByteSizes.humanSpaced(member.to() - member.from()),
+                                ShownText.of(path),
+                                piece,
+                                needed ? "" : " (pruned)"))
+                .text("barcode", barcode)
+                .unsigned("tape_file", tapeFile)
+                .text("path", path)
+                .unsigned("ino", file.inode())
+                .unsigned("data_version", file.dataVersion())
+                .unsigned("size", file.sizeBytes())
+                .unsigned("from", member.from())
+                .unsigned("to", member.to())
+                .flag("needed", needed);
+    }
+
+    static void cartridges(List<ArchiveStore> stores, Volume volume, List<Path> files, Output out)
+            throws FsException, IOException {
+        try {
+            for (Path file : files) {
+                String path = NameText.of(file);
+                if (!Files.isRegularFile(file)
+                        || !Files.getAttribute(file, "unix:dev")
+                                .equals(Files.getAttribute(files.getFirst(), "unix:dev"))) {
+                    throw new FsException(
+                            Errno.EINVAL, "'" + ShownText.of(path) + "' is no regular file of this volume");
+                }
+                List<String> barcodes = new ArrayList<>();
+                List<String> texts = new ArrayList<>();
+                long ino = (long) Files.getAttribute(file, "unix:ino");
+                try (VolumeFile open = volume.open(ino, Volume.Access.READ)) {
+                    for (ArchiveStore store : stores) {
+                        ArchiveRecord record = ArchiveRecord.of(ino, open, store);
+                        if (record != null && record.covers(open.state())) {
+                            TapeCopy copy = TapeCopy.of(store, record.place());
+                            barcodes.addAll(copy.barcodes());
+                            texts.add(copy.text());
+                        }
+                    }
+                }
+                out.row(NamedValues.shownAs(ShownText.of(path) + ": "
+                                + (texts.isEmpty() ? "not on tape" : String.join("; ", texts)) + "\n")
+                        .text("path", path)
+                        .texts("barcodes", barcodes));
+            }
+        } finally {
+            stores.forEach(ArchiveStore::close);
+        }
+    }
+}

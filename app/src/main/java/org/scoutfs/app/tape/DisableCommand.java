@@ -1,0 +1,31 @@
+package org.scoutfs.app.tape;
+
+import java.util.List;
+import org.scoutfs.archive.tape.repack.CartridgeUse;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code scoutfs tape disable}. */
+@Command(
+        name = "disable",
+        description = {
+            "Keep cartridges out of all drives.%n",
+            "Readers get another copy or wait, and no file is released by a copy on them. 'open' or 'close' takes that"
+                    + " back.%n",
+            JobCommand.HOW + "%n"
+        },
+        footer = {"", "Example:", "  scoutfs tape disable --store /srv/warm A00017L9"})
+final class DisableCommand extends JobCommand {
+    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge of the store.")
+    private List<String> barcodes = List.of();
+
+    @Override
+    String kind() {
+        return CartridgeUse.DISABLE;
+    }
+
+    @Override
+    List<String> arguments() {
+        return barcodes(barcodes);
+    }
+}

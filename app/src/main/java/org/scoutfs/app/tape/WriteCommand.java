@@ -1,0 +1,26 @@
+package org.scoutfs.app.tape;
+
+import java.util.List;
+import org.scoutfs.archive.tape.agent.JobKinds;
+import picocli.CommandLine.Command;
+
+/** {@code scoutfs tape write}. */
+@Command(
+        name = "write",
+        description = {
+            "Write the files that wait for tape now.%n",
+            "The agent begins a batch without waiting for --batch or --wait, and this command ends when that is on"
+                    + " tape. Files that have not settled yet are not in it.%n"
+        },
+        footer = {"", "Example:", "  scoutfs tape write --store /srv/warm"})
+final class WriteCommand extends JobCommand {
+    @Override
+    String kind() {
+        return JobKinds.WRITE;
+    }
+
+    @Override
+    List<String> arguments() {
+        return List.of();
+    }
+}

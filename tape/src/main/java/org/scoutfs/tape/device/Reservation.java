@@ -1,0 +1,98 @@
+package org.scoutfs.tape.device;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.device.TapeException.Kind;
+import org.scoutfs.tape.scsi.ScsiDevice;
+import org.scoutfs.tape.scsi.ScsiDevice.Direction;
+
+/**
+ * The exclusive persistent reservation of a drive, which keeps all other hosts and ports from moving its tape. It
+ * belongs to the path through which it was taken, and outlives the process. A drive without reservations is used all
+ * the same.
+ *
+ * <p>These commands consume the drive's report of a reset, so its position is unknown afterwards.
+ */
+public final class Reservation {
+    /** "ScoutFS" in ASCII. All our hosts use it, so one can take over from another, and from no other software. */
+    private static final long KEY = 0x53636f7574465300L;
+
+    private static final int RESERVE = 1;
+    private static final int RELEASE = 2;
+    private static final int PREEMPT = 4;
+    private static final int REGISTER = 6;
+    private static final int EXCLUSIVE_ACCESS = 3;
+    private static final int LIST_BYTES = 24;
+
+    private final Unit unit;
+
+    public Reservation(ScsiDevice drive, HostClock clock) {
+        this.unit = new Unit(drive, clock, _ -> {});
+    }
+
+    /**
+     * Takes it, or confirms it. Returns false if the drive has no reservations.
+     *
+     * @throws TapeException with {@link Kind#RESERVED} if another path has it
+     */
+    public boolean take() throws IOException {
+        return take(false);
+    }
+
+    /** As {@link #take}, also from another host of ours, whose next command then fails. */
+    public boolean takeOver() throws IOException {
+        return take(true);
+    }
+
+    private boolean take(boolean preempts) throws IOException {
+        try {
+            send(REGISTER, 0, KEY);
+            try {
+                send(RESERVE, KEY, 0);
+            } catch (TapeException e) {
+                if (!preempts || e.kind() != Kind.RESERVED) {
+                    throw e;
+                }
+                send(PREEMPT, KEY, KEY);
+            }
+            return true;
+        } catch (TapeException e) {
+            if (e.sense().isEmpty() || e.kind() == Kind.POSITION_LOST) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** A failure leaves the reservation with this path, where the next process finds it. */
+    public void release() {
+        try {
+            send(RELEASE, KEY, 0);
+            send(REGISTER, 0, 0);
+        } catch (IOException _) {
+            // Another host can still take it over.
+        }
+    }
+
+    private void send(int action, long key, long otherKey) throws IOException {
+        Command.Cdb cdb = Command.PERSISTENT_RESERVE_OUT
+                .cdb()
+                .with(1, 1, action)
+                .with(2, 1, action == REGISTER ? 0 : EXCLUSIVE_ACCESS)
+                .with(5, 4, LIST_BYTES);
+        byte[] list =
+                ByteBuffer.allocate(LIST_BYTES).putLong(key).putLong(otherKey).array();
+        for (int attentions = 0; ; attentions++) {
+            try {
+                unit.run(cdb, Direction.TO_DEVICE, MemorySegment.ofArray(list));
+                return;
+            } catch (TapeException e) {
+                if (!Unit.isAttention(e) || attentions == Unit.MAX_ATTENTIONS) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -87,6 +87,19 @@ class DemoIT {
     }
 
     @Test
+    @Tag("slow")
+    void archivesRecallsAndRestoresWithTape() throws IOException, InterruptedException {
+        Needs.fuse();
+        Needs.root();
+        Scoutfs.Result result = Scoutfs.run(300, dir, "demo", "volume", "--tape", "--cleanup");
+        assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+        assertThat(result.out())
+                .containsSubsequence(
+                        "survey: on A0000", "recall   1 file came from tape", "restore  3 files came from tape");
+        assertThat(dir.resolve("volume")).doesNotExist();
+    }
+
+    @Test
     void leavesTheMountAndRefusesToRunTwice() throws IOException, InterruptedException {
         Needs.fuse();
         try {

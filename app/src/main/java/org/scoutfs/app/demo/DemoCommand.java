@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  scoutfs demo",
             "  scoutfs demo /var/tmp/scoutfs --source /usr/share/doc",
-            "  scoutfs demo --mounts 5 --cleanup"
+            "  scoutfs demo --mounts 5 --cleanup",
+            "  scoutfs demo --tape --cleanup"
         })
 public final class DemoCommand extends CommandWithHelp implements Callable<Integer> {
     private static final long STOP_SECONDS = 30;
@@ -70,6 +71,13 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             fallbackValue = "3",
             description = "Mount one volume N times, 2 to 15. The default is ${FALLBACK-VALUE}. This needs FUSE.")
     private @Nullable Integer mounts;
+
+    @Option(
+            names = "--tape",
+            description =
+                    "Archive to a simulated tape library, recall, and restore from its cartridges. This needs root and"
+                            + " FUSE.")
+    private boolean tape;
 
     @Option(names = "--cleanup", description = "Unmount and remove everything at the end.")
     private boolean cleanup;
@@ -106,6 +114,16 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
 
     private Demo demo(PrintWriter out, Host host) throws IOException, FsException {
         String noFuse = embedded ? "--embedded was given" : FuseAccess.obstacle();
+        if (tape) {
+            if (mounts != null || source != null) {
+                throw new FsException(Errno.EINVAL, "--tape goes with neither --mounts nor --source");
+            }
+            if (!noFuse.isEmpty() || !FuseAccess.isRoot()) {
+                throw new FsException(
+                        Errno.EPERM, "--tape needs root and FUSE" + (noFuse.isEmpty() ? "" : ": " + noFuse));
+            }
+            return new TapeDemo(out, host, files());
+        }
         if (mounts != null) {
             if (mounts < 2 || mounts > VolumeLayout.QUORUM_SLOTS) {
                 throw new FsException(

@@ -10,7 +10,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.scoutfs.cli.system.FreePorts;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
@@ -31,7 +33,10 @@ record DemoFiles(Path directory) {
     /** The usual size of both files. */
     static final long DEVICE_BYTES = MkfsParameters.MIN_DEVICE_BYTES;
 
-    private static final String OWN = "{meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
+    static final String AGENT_LOG = "agent.log";
+
+    private static final String OWN =
+            "{" + AGENT_LOG + ",meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
 
     Path meta() {
         return directory.resolve("meta.img");
@@ -88,6 +93,24 @@ record DemoFiles(Path directory) {
                         .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .toArray(InetSocketAddress[]::new));
         return ports;
+    }
+
+    /** Replaces both files by empty ones. */
+    void wipeDevices() throws IOException {
+        for (Path device : List.of(meta(), data())) {
+            try (FileChannel file = FileChannel.open(device, StandardOpenOption.WRITE)) {
+                file.truncate(0).write(ByteBuffer.allocate(1), DEVICE_BYTES - 1);
+            }
+        }
+    }
+
+    /** Does nothing if it is not there. */
+    static void removeTree(Path top) throws IOException {
+        try (Stream<Path> tree = Files.exists(top) ? Files.walk(top) : Stream.empty()) {
+            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
     }
 
     /** Gives the data file its usual size. */

@@ -12,6 +12,9 @@ SLOTS = range(3)
 
 
 class Host:
+    # Whether the agents of all but the first host run under other host names, so that they have no tape drives.
+    own_names = False
+
     def __init__(self, volume: str, slot: int) -> None:
         self.slot = slot
         self.name = f"{volume}{slot}"
@@ -41,9 +44,10 @@ class Host:
     def start_agent(self) -> None:
         with self.agent_log.open("ab") as log:
             before = log.tell()
-            self.agent = subprocess.Popen([SCOUTFS, "archive", "run", "-p", self.path, "--catalog-interval=10s"],
+            named = ["unshare", "--uts", "sh", "-c", 'echo "$0" > /proc/sys/kernel/hostname && exec "$@"', self.name] if self.own_names and self.slot else []
+            self.agent = subprocess.Popen([*named, SCOUTFS, "archive", "run", "-p", self.path, "--catalog-interval=10s"],
                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        until(lambda: b"] archiving " in self.agent_log.read_bytes()[before:], f"the start of the agent of {self.name}")
+        until(lambda: (b"] staging for " if named else b"] archiving ") in self.agent_log.read_bytes()[before:], f"the start of the agent of {self.name}")
 
     def archives_since(self) -> str:
         """Returns the line in which the agent last said that it archives. Such lines sort by their time."""

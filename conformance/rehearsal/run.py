@@ -26,7 +26,7 @@ from faults import KINDS, Faults
 from hosts import Host, Volume
 from levels import Levels
 from model import Model
-from stores import Stores
+from stores import Stores, add_tape
 from upkeep import Upkeep
 from users import MIB, User, expect_names, read_with_cat
 
@@ -43,6 +43,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--users", type=int, default=2, choices=(1, 2), help="on each host; default 2")
     parser.add_argument("--device", type=int, default=128, metavar="MIB", help="size of the data device; the files take three times as much; default 128")
     parser.add_argument("--faults", nargs="*", choices=KINDS, default=list(KINDS), metavar="KIND", help="default: all of " + ", ".join(KINDS))
+    parser.add_argument("--tape", action="store_true", help="add a third store in a simulated library of the first host, which then archives alone")
     parser.add_argument("-o", default="", help="more mount options")
     parser.add_argument("--inside", help=argparse.SUPPRESS)
     return parser.parse_args()
@@ -73,7 +74,7 @@ def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: 
     say(f"the users have moved {sum(moved for user in users for _, moved, _ in user.work) // MIB} MiB, and writes have waited for space {waits} times")
     print("steps:", ", ".join(f"{name} {count}" for name, count in sorted(steps.items())))
     say(f"{faults.killed_movers} agents were killed amid their batches")
-    if judges_levels and "kill_mover" in options.faults and not faults.killed_movers:
+    if judges_levels and "kill_mover" in options.faults and not options.tape and not faults.killed_movers:
         findings.append("no agent has had a batch of another host")
     uneven = levels.report()
     findings.extend(uneven if judges_levels else [])
@@ -101,6 +102,10 @@ def rehearse(options: argparse.Namespace) -> None:
     first.archive("settings", "--high-water=85", "--low-water=75", "--settle=1s")
     stores.directory.add(first)
     stores.bucket.add(first)
+    places = []
+    if options.tape:
+        places.append(add_tape(first))
+        Host.own_names = True
     together(Host.start_agent, volume.hosts)
     say("the users begin")
     work(options, volume.hosts, stores, model)
@@ -110,9 +115,11 @@ def rehearse(options: argparse.Namespace) -> None:
     first.archive("settings", "--unset=keep")
     first.archive("run", "--once")
     first.archive("verify", "--all")
+    if options.tape:
+        run(SCOUTFS, "tape", "verify", "-p", first.path, "--all")
     volume.unmount_and_check()
 
-    place = chance.choice((stores.directory.place, stores.bucket.place))
+    place = chance.choice((stores.directory.place, stores.bucket.place, *places))
     say(f"the volume is restored from {place}")
     restored = Volume("restored", options.device * MIB, options.o)
     run(SCOUTFS, "archive", "restore", "-A", "--store", place, *restored.devices)

@@ -7,7 +7,7 @@ import urllib.request
 from pathlib import Path
 from typing import Iterator
 
-from commands import Outage, run, until
+from commands import SCOUTFS, Outage, run, until
 from hosts import Host
 
 ADDRESS = "127.0.0.1:9000"
@@ -74,6 +74,16 @@ class Directory:
         run("fallocate", "-l", (space.f_bavail - space.f_blocks // 33) * space.f_frsize, self.top / "filler")
         yield
         (self.top / "filler").unlink()
+
+
+def add_tape(host: Host) -> Path:
+    """Gives the volume a tape store, and returns its warm place. All later commands and agents know the library."""
+    library, warm = Path("library").absolute(), Path("warm").absolute()
+    run(SCOUTFS, "tape", "simulate", library, "--drives=4", "--cartridges=100", "--size=256M")
+    os.environ["SCOUTFS_TAPE_FOLDER"] = str(library)
+    host.archive("store", "add", "tape", warm, "--tape", "--batch=16M", "--wait=10s")
+    run(SCOUTFS, "tape", "label", "-p", host.path, "--blank=100")
+    return warm
 
 
 class Stores:

@@ -128,7 +128,12 @@ final class NewStoreOptions {
                     Errno.EOPNOTSUPP,
                     "a tape store needs format version 2: unmount, and run 'scoutfs change-format-version'");
         }
-        return attachment == null ? null : attachment.settings(TapeAccess.ofHost(), host);
+        if (attachment == null) {
+            return null;
+        }
+        TapeSettings settings = attachment.settings(TapeAccess.ofHost(), host);
+        LibraryOwners.requireNoOther(settings.library(), volume.fsid());
+        return settings;
     }
 
     private static ObjectStorage open(String place, StorageOptions options, Volume volume, Host host)

@@ -56,7 +56,9 @@ final class LabelCommand extends JobCommand {
             throw mistake(force ? "--force needs the barcodes of the cartridges to erase" : "--of-store needs --force");
         }
         if (force) {
-            return Stream.concat(Stream.of(LabelJob.FORCE + ofStore), barcodes(barcodes).stream())
+            return Stream.concat(
+                            Stream.of(LabelJob.FORCE + (ofStore.isEmpty() ? "" : "=" + ofStore)),
+                            barcodes(barcodes).stream())
                     .toList();
         }
         return blank == null ? barcodes(barcodes) : List.of(LabelJob.BLANK, blank.toString());

@@ -41,7 +41,9 @@ final class SimulateCommand extends CommandWithHelp implements Callable<Integer>
             names = "--size",
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
-            description = "What a cartridge holds, from 1M to 100G. Default: 1G.")
+            description =
+                    "After so many bytes a cartridge is full, but it still takes the rest of a file. From 1M to 100G;"
+                            + " default: 1G.")
     private long sizeBytes = 1L << 30;
 
     @Override

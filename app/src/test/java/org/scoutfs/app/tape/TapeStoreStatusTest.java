@@ -178,11 +178,13 @@ public class TapeStoreStatusTest {
         Label label = TapeStores.data(store).cartridges().get("A2").label();
         TapeStores.deadCopies(store)
                 .putSum(
-                        new CartridgeRecord(label, label.place(), 9000, CartridgeRecord.State.OPEN, 0, 0, "", Map.of()),
+                        new CartridgeRecord(
+                                label, label.place(), 9000, 0, CartridgeRecord.State.OPEN, 0, 0, "", Map.of()),
                         500);
         TapeStores.data(store)
                 .cartridges()
-                .put(new CartridgeRecord(label, label.place(), 9070, CartridgeRecord.State.FULL, 0, 0, "", Map.of()));
+                .put(new CartridgeRecord(
+                        label, label.place(), 9070, 0, CartridgeRecord.State.FULL, 0, 0, "", Map.of()));
 
         assertThat(InProcess.run("tape", "status", "--json", "-s", place.toString())
                         .out())

@@ -46,7 +46,9 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
 
     private static final int MAX_BYTES = 60 << 10;
     private static final int MAX_ATTEMPTS = 10;
-    private static final String OBJECT = "settings";
+    /** The name of the copy in a store. */
+    public static final String OBJECT = "settings";
+
     private static final String UNUSABLE = "unusable";
 
     /** Makes new settings of the present ones. It is called again on its result, which it must leave as it is. */

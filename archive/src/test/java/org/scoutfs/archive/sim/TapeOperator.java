@@ -127,10 +127,7 @@ final class TapeOperator {
     /** Until the store has a cartridge with room. */
     private void label(TapeStore store) throws IOException {
         CartridgeRecords records = store.data().cartridges();
-        if (records.all().stream()
-                .anyMatch(record -> record.state() == CartridgeRecord.State.OPEN
-                        && (room.unloadable == null
-                                || !room.unloadable.barcode().equals(record.barcode())))) {
+        if (records.all().stream().anyMatch(this::takesArchives)) {
             room.exhausted.remove(store);
         } else if (room.hasRobot()) {
             List<String> barcodes = new ArrayList<>();
@@ -152,6 +149,15 @@ final class TapeOperator {
                 run(store, LibraryJobs.EXPORT, List.of(drive.cartridge().barcode()), Event.CARTRIDGE_EXPORTED);
             }
         }
+    }
+
+    private boolean takesArchives(CartridgeRecord record) {
+        SimulatedCartridge cartridge = room.cartridges.get(record.barcode());
+        return record.state() == CartridgeRecord.State.OPEN
+                && record.errors() <= 2
+                && cartridge != null
+                && !cartridge.equals(room.unloadable)
+                && (!room.hasRobot() || room.library.addressOf(cartridge) >= 0);
     }
 
     /** One command at a time. */

@@ -27,6 +27,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
@@ -198,6 +199,12 @@ final class TapeStore extends SimulatedStore {
                     throw new DamagedObjectException(piece.address() + " cannot be read");
                 }
             });
+        } catch (OnTapeException e) {
+            // The store wants to read an index from a cartridge that it has not seen.
+            if (!room.isGone(e.address().barcode())) {
+                throw e;
+            }
+            throw new DamagedObjectException(e.getMessage());
         } catch (UnreadableObjectException e) {
             // the store still hopes for cartridges, of which only the simulation knows that they will never come
             List<CartridgeRecord> unseen = data().cartridges().all().stream()

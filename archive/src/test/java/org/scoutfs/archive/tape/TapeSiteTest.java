@@ -116,6 +116,10 @@ class TapeSiteTest {
                     files.add(site.create("f" + files.size(), MIB / 8));
                 }
                 site.archive();
+                if (files.size() == 63) {
+                    // A0 is full now, and a rebuild reads all that was written in the hour before the state.
+                    site.pause(3600);
+                }
             }
             site.release(files.subList(20, 21));
             String last = CatalogOnTape.lastBarcode(site.stores().getFirst());
@@ -157,6 +161,9 @@ class TapeSiteTest {
             }
             site.library.remove(site.cartridges.get("A0"));
             site.create("filler", 9 * MIB);
+            site.archive();
+            site.pause(3600);
+            site.create("last", 1000);
             site.archive();
             site.release(files);
 

@@ -273,7 +273,8 @@ public final class Cartridge {
                     Reason.OTHER_LABELLING,
                     "cartridge " + label.barcode() + " has labelling " + Line.ofId(label.labelling())
                             + ", but the archive was written on " + Line.ofId(place.labelling())
-                            + "; it is another cartridge, or was labelled anew");
+                            + "; it is another cartridge, or was labelled anew. If the warm place has come back from a"
+                            + " backup, run 'scoutfs tape rebuild --all'");
         }
     }
 

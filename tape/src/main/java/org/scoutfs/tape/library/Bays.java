@@ -182,6 +182,10 @@ final class Bays {
                         .orElse(0));
     }
 
+    boolean isWanted(String barcode) {
+        return read(() -> queue.stream().anyMatch(request -> request.barcodes.contains(barcode)));
+    }
+
     LibraryState state() {
         return read(() -> new LibraryState(
                 all.stream().map(this::stateOf).toList(),

@@ -55,6 +55,11 @@ public final class Mount implements AutoCloseable {
         return bays.othersWaitNanos(bay);
     }
 
+    /** Whether another mount waits for this cartridge. */
+    public boolean isWanted() {
+        return bays.isWanted(barcode);
+    }
+
     /** The holder has met this failure. It counts if it is a {@link TapeException}, or was caused by one. */
     public void failed(IOException why) {
         for (Throwable cause = why; cause != null && !closed.get(); cause = cause.getCause()) {

@@ -40,6 +40,7 @@ place() {
             printf -v sum '%064d' 0
         elif ((piece > 0)); then
             mkdir -p -- "${name%/*}"
+            # shellcheck disable=SC2216 # This cp does read its standard input.
             cat -- "$pieces"/???????? "$pieces"/????????.last | cp --sparse=always --remove-destination /dev/stdin "$name"
             cp --attributes-only -p -- "$pieces"/????????.last "$name"
         elif [[ -e $name.~1~ ]] && ! has_sum "$name" "$sum"; then

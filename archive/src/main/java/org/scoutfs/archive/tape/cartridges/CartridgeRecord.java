@@ -24,6 +24,7 @@ import org.scoutfs.tape.cartridge.Place;
  *
  * @param last the last archive that is confirmed and recorded, or the label
  * @param bytes of all archives
+ * @param writtenSeconds when the last archive was begun; 0 if it has none, or an earlier release has written them
  * @param errors of reading and writing
  * @param verifiedSeconds when all of it was last read; 0 if never
  * @param problem the last one; empty if there was none
@@ -34,6 +35,7 @@ public record CartridgeRecord(
         Label label,
         Place last,
         long bytes,
+        long writtenSeconds,
         State state,
         int errors,
         long verifiedSeconds,
@@ -77,7 +79,7 @@ public record CartridgeRecord(
 
     /** Of a cartridge that was labelled just now. */
     public static CartridgeRecord of(Label label) {
-        return new CartridgeRecord(label, label.place(), 0, State.OPEN, 0, 0, "", Map.of());
+        return new CartridgeRecord(label, label.place(), 0, 0, State.OPEN, 0, 0, "", Map.of());
     }
 
     /** Of those that are in a state. */
@@ -113,6 +115,7 @@ public record CartridgeRecord(
                 label,
                 place,
                 bytes + place.blocks() * label.blockBytes(),
+                Math.max(writtenSeconds, archive.written().seconds()),
                 state,
                 errors,
                 verifiedSeconds,
@@ -128,6 +131,7 @@ public record CartridgeRecord(
                 label,
                 label.place(),
                 0,
+                writtenSeconds,
                 state == State.LOST ? State.LOST : State.UNSEEN,
                 isTrusted() ? 0 : Math.max(1, errors),
                 0,
@@ -136,7 +140,8 @@ public record CartridgeRecord(
     }
 
     public CartridgeRecord in(State other) {
-        return new CartridgeRecord(label, last, bytes, other, errors, verifiedSeconds, problem, origins);
+        return new CartridgeRecord(
+                label, last, bytes, writtenSeconds, other, errors, verifiedSeconds, problem, origins);
     }
 
     /** Never to a better state. */
@@ -152,7 +157,7 @@ public record CartridgeRecord(
     /** After all of it was read. One that was suspect and is sound stays closed for writing. */
     public CartridgeRecord verified(long seconds, boolean sound) {
         State next = sound && state == State.SUSPECT ? State.FULL : state;
-        return new CartridgeRecord(label, last, bytes, next, errors, seconds, problem, origins);
+        return new CartridgeRecord(label, last, bytes, writtenSeconds, next, errors, seconds, problem, origins);
     }
 
     /** It is not lost after all. */
@@ -161,7 +166,8 @@ public record CartridgeRecord(
     }
 
     public CartridgeRecord failed(String why) {
-        return new CartridgeRecord(label, last, bytes, state, errors + 1, verifiedSeconds, why, origins);
+        return new CartridgeRecord(
+                label, last, bytes, writtenSeconds, state, errors + 1, verifiedSeconds, why, origins);
     }
 
     /** With an empty line behind each. */
@@ -200,6 +206,7 @@ public record CartridgeRecord(
                 .with("last_position", last.position())
                 .with("last_blocks", last.blocks())
                 .with("bytes", bytes)
+                .with("written", writtenSeconds)
                 .with("state", state.name().toLowerCase(Locale.ROOT))
                 .with("errors", errors)
                 .with("verified", verifiedSeconds)
@@ -231,6 +238,7 @@ public record CartridgeRecord(
                         fields.number("last_position"),
                         fields.number("last_blocks")),
                 fields.number("bytes"),
+                fields.has("written") ? fields.number("written") : 0,
                 State.valueOf(fields.text("state").toUpperCase(Locale.ROOT)),
                 (int) fields.number("errors"),
                 fields.number("verified"),

@@ -144,6 +144,11 @@ public final class CartridgeWriter implements AutoCloseable {
         return loaded != null && !loaded.appender.isFull();
     }
 
+    /** Whether other work waits for its cartridge. */
+    public boolean isWanted() {
+        return loaded != null && loaded.mount.isWanted();
+    }
+
     /** Whether other work waits for its drive. */
     public boolean isInTheWay() {
         return loaded != null && loaded.mount.othersWaitNanos() > 0;
@@ -338,7 +343,10 @@ public final class CartridgeWriter implements AutoCloseable {
                 writers.failed(label.barcode(), isProtected(e) ? 2 : 1);
             }
             data.cartridges().change(label, record -> after(record, e));
-            throw new IOException("cartridge " + label.barcode() + ": " + Reason.of(e), e);
+            String advice = isOfCartridge(e) && writers.failsAgain(label.barcode())
+                    ? ". No cartridge with room works: if the drives are sound, label more with 'scoutfs tape label'"
+                    : "";
+            throw new IOException("cartridge " + label.barcode() + ": " + Reason.of(e) + advice, e);
         }
     }
 

@@ -40,6 +40,11 @@ public final class Writers {
         taken.remove(barcode);
     }
 
+    /** Such a one is only chosen if there is no better one. */
+    boolean failsAgain(String barcode) {
+        return failures.getOrDefault(barcode, 0) > 2;
+    }
+
     void failed(String barcode, int times) {
         failures.merge(barcode, times, Integer::sum);
     }

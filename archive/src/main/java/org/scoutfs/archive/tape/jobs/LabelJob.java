@@ -30,12 +30,12 @@ public final class LabelJob {
     public static final String KIND = "label";
     public static final String BLANK = "--blank";
 
-    /** Before the id of the other store whose cartridges may be erased too; that may be empty. */
-    public static final String FORCE = "--force=";
+    /** It may go on with '=' and the id of another store, whose cartridges may then be erased too. */
+    public static final String FORCE = "--force";
 
     private final JobContext job;
 
-    /** What follows {@link #FORCE}; null without it. */
+    /** The id behind {@link #FORCE}, which may be empty; null without force. */
     private final @Nullable String force;
 
     private final TapeData data;
@@ -63,7 +63,7 @@ public final class LabelJob {
         if (arguments.size() == 2 && arguments.getFirst().equals(BLANK)) {
             new LabelJob(job, null).labelBlank(Integer.parseInt(arguments.getLast()));
         } else if (!arguments.isEmpty() && arguments.getFirst().startsWith(FORCE)) {
-            new LabelJob(job, arguments.getFirst().substring(FORCE.length()))
+            new LabelJob(job, arguments.getFirst().substring(FORCE.length()).replaceFirst("^=", ""))
                     .labelNamed(arguments.subList(1, arguments.size()));
         } else {
             new LabelJob(job, null).labelNamed(arguments);

@@ -3,6 +3,7 @@ package org.scoutfs.archive.tape.rebuild;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
@@ -166,6 +169,11 @@ public final class CatalogOnTape {
             ObjectContents contents = new ObjectContents(storage, directory + CopyFile.EARLIER, texts.toByteArray());
             add(writer, contents.describe(directory + CopyFile.EARLIER, now), contents);
         }
+        byte[] settings = settingsOfVolume();
+        if (settings.length > 0) {
+            ObjectContents contents = new ObjectContents(storage, directory + CopyFile.ARCHIVE, settings);
+            add(writer, contents.describe(directory + CopyFile.ARCHIVE, now), contents);
+        }
         for (CopyFile file : CopyFile.values()) {
             ObjectContents contents = new ObjectContents(storage, file.in(directory), contents(file, state));
             add(writer, contents.describe(file.in(directory), now), contents);
@@ -189,6 +197,17 @@ public final class CatalogOnTape {
             writer.writers().catalogLock().unlock();
         }
         return true;
+    }
+
+    /** Empty if the store has none. */
+    private byte[] settingsOfVolume() throws SourceException {
+        try {
+            return storage.get(ArchiveSettings.OBJECT);
+        } catch (NoSuchFileException | ObjectException e) {
+            return new byte[0];
+        } catch (IOException e) {
+            throw new SourceException(e);
+        }
     }
 
     /** All but the latest one. Those that are damaged, or are pruned meanwhile, are left out. */

@@ -20,6 +20,9 @@ enum CopyFile {
     /** A further member, which only the copies of a repack have: the earlier states, with a NUL behind each. */
     static final String EARLIER = "/earlier";
 
+    /** A further member: the stores and settings of the volume, if the store has a copy of them. */
+    static final String ARCHIVE = "/archive";
+
     /** Copies are ordered by it. */
     static String directory(long stamp, long random) {
         return String.format(Locale.ROOT, "%012d-%016x", stamp, random);

@@ -228,7 +228,7 @@ public final class Rebuild {
         return barcodes;
     }
 
-    /** Those that had room by the newest catalog, and those that it does not list, if they are few. */
+    /** Those that may have files which the newest catalog lacks, and those that it does not list, if they are few. */
     private Set<String> writtenSince(List<WarmPlace> places, Set<String> tried) throws IOException {
         Set<String> unlisted = unseen(places);
         unlisted.removeIf(barcode -> tried.stream().anyMatch(other -> Spellings.match(other, barcode)));
@@ -237,7 +237,7 @@ public final class Rebuild {
             if (place.isInUse()) {
                 return Set.of();
             }
-            place.open.stream().filter(unlisted::contains).forEach(next::add);
+            place.recent.stream().filter(unlisted::contains).forEach(next::add);
             place.data.cartridges().barcodes().forEach(unlisted::remove);
         }
         if (unlisted.size() <= UNLISTED_PER_DRIVE * drives) {
@@ -347,6 +347,11 @@ public final class Rebuild {
                             : ". Their files can be read; run 'scoutfs tape rebuild' beside the agent to read them"
                                     + " whole")
                     + "; 'scoutfs tape lose' gives one up");
+        }
+        List<String> needed = place.recent.stream().filter(unseen::contains).toList();
+        if (!inUse && !scope.last().isEmpty() && !needed.isEmpty()) {
+            watch.line("these were not read, and may have files that are newer than the catalog: " + some(needed)
+                    + ". Insert them, and repeat this before an agent runs");
         }
         if (!inUse && !states.isEmpty()) {
             long fsid = ArchiveStore.openControl(place.storage, 0).fsid();

@@ -17,6 +17,7 @@ import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeData;
@@ -27,6 +28,9 @@ import org.scoutfs.tape.cartridge.Label;
 
 /** A place that is, or is to become, the warm place of a tape store. */
 public final class WarmPlace {
+    /** Within this time after an archive was begun, its files have their records in the volume. */
+    private static final long RECORDING_SECONDS = 3600;
+
     /** Written first, and the mark last: it has the store's id. */
     private static final String BEGUN = "tape/rebuild/store";
 
@@ -34,8 +38,8 @@ public final class WarmPlace {
     final TapeData data;
     private final long id;
 
-    /** The cartridges that had room by the newest copy of the catalog, so that they may have been written since. */
-    List<String> open = List.of();
+    /** The cartridges that may have files which the latest state lacks, by the newest copy of the catalog. */
+    List<String> recent = List.of();
 
     private WarmPlace(ObjectStorage storage, long id, TapeData data) {
         this.storage = storage;
@@ -115,7 +119,10 @@ public final class WarmPlace {
         for (CartridgeRecord listed : cartridges) {
             take(listed);
         }
-        open = CartridgeRecord.barcodes(cartridges, State.OPEN);
+        recent = recent(cartridges, latest);
+        if (storage.info(CatalogCopy.FOLDER + copy.directory() + CopyFile.ARCHIVE) != null) {
+            storage.put(ArchiveSettings.OBJECT, storage.get(CatalogCopy.FOLDER + copy.directory() + CopyFile.ARCHIVE));
+        }
         // it names no cartridge, so the next agent writes a copy; but one that is newer whatever its clock says
         CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
         int next = latest == null ? 0 : latest.number() + 1;
@@ -131,6 +138,21 @@ public final class WarmPlace {
         } catch (IllegalArgumentException e) {
             return new TapeSettings(host, library);
         }
+    }
+
+    /**
+     * A state may be much older than the copy that has it. The records of earlier releases have no times, so all of
+     * them count.
+     */
+    private static List<String> recent(List<CartridgeRecord> listed, @Nullable CatalogState latest) {
+        boolean timed = listed.stream().anyMatch(record -> record.writtenSeconds() > 0)
+                || listed.stream().allMatch(CartridgeRecord::isEmpty);
+        long since = latest != null && timed ? latest.unixSeconds() - RECORDING_SECONDS : 0;
+        return listed.stream()
+                .filter(record -> record.state() == State.OPEN
+                        || record.state() != State.LOST && record.writtenSeconds() >= since)
+                .map(CartridgeRecord::barcode)
+                .toList();
     }
 
     /** What the lost place knew of a cartridge. One that it had given up may have the only copies now. */

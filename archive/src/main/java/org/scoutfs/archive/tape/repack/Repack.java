@@ -2,6 +2,7 @@ package org.scoutfs.archive.tape.repack;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -227,11 +228,17 @@ public final class Repack {
     }
 
     private String giveUp(Label label, NeededMembers members, ReadBack readBack) throws IOException {
-        if (retire
-                || !Cartridges.record(job, label).isTrusted()
-                || data.cartridges().isRetired(label)) {
+        CartridgeRecord record = Cartridges.record(job, label);
+        if (retire || !record.isTrusted() || data.cartridges().isRetired(label)) {
             data.cartridges().retire(label);
-            return "is retired: take it out with 'scoutfs tape export'";
+            if (record.state() == State.LOST) {
+                return "is retired, since it was lost";
+            }
+            return "is retired: take it out with 'scoutfs tape export'"
+                    + (retire
+                            ? ""
+                            : ". It was " + record.state().name().toLowerCase(Locale.ROOT)
+                                    + "; 'scoutfs tape label --force' would use it again");
         }
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             Mount mount = turns.mount();

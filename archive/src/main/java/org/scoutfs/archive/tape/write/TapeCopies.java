@@ -307,7 +307,8 @@ public final class TapeCopies implements StoreWriter {
                 && writer.isLoaded()
                 && host.clock().nanoTime() - start < STATE_NANOS
                 && !stop.getAsBoolean()
-                && !recallsWait.getAsBoolean()) {
+                && !recallsWait.getAsBoolean()
+                && !writer.isWanted()) {
             if (queue.isDue(flushing)) {
                 return true;
             }

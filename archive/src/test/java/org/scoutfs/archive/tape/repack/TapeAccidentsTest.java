@@ -24,6 +24,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
@@ -192,6 +193,34 @@ class TapeAccidentsTest {
     }
 
     @Test
+    void aQuickRebuildReadsTheCartridgesThatHaveFilledUpSinceTheState() throws Exception {
+        run(1, 2, () -> {
+            archived("first");
+            site.pause(5);
+            long early = site.create("a", 9 * MIB);
+            site.create("b", 13 * MIB);
+            site.create("c", 1000);
+            site.create("d", 1000);
+            site.archive();
+            site.cartridges.get("A1").damage(jobs.record("A1").last().position());
+            ArchiveSettings settings = ArchiveSettings.read(jobs.store());
+            assertThat(settings.stores()).isNotEmpty();
+
+            System.out.println(
+                    "DBG " + jobs.record("A0") + jobs.record("A1") + site.rebuild(new Scope(List.of("A1"), false)));
+            assertThat(site.rebuild(new Scope(List.of("A1"), false)))
+                    .contains("read A0", "newer than that state: 4 files");
+            assertThat(ArchiveRecord.of(early, inode(catalog().latest(), "a"), jobs.store()))
+                    .isNotNull();
+            assertThat(ArchiveSettings.read(jobs.store())).isEqualTo(settings);
+
+            site.library.remove(site.cartridges.get("A0"));
+            assertThat(site.rebuild(new Scope(List.of("A1"), false)))
+                    .contains("may have files that are newer than the catalog: A0");
+        });
+    }
+
+    @Test
     void aRepackKeepsTheEarlierStatesOnTape() throws Exception {
         run(2, 2, () -> {
             long removed = archived("removed");
@@ -257,13 +286,14 @@ class TapeAccidentsTest {
             archived("file");
             site.addStore("B", 1, 20 * MIB, SMALL);
             String other = TapeStores.data(site.stores().getLast()).store();
-            assertThat(jobs.job(LabelJob.KIND, LabelJob.FORCE + other, "B0"))
+            assertThat(jobs.job(LabelJob.KIND, LabelJob.FORCE + "=" + other, "B0"))
                     .contains("belongs to the store")
                     .endsWith("failed");
             site.places.removeLast();
             assertThat(jobs.job(LabelJob.KIND, LabelJob.FORCE, "B0", "A0"))
                     .contains("add --of-store " + other, "A0 is labelled already");
-            assertThat(jobs.job(LabelJob.KIND, LabelJob.FORCE + other, "B0")).endsWith("B0 is labelled\nok");
+            assertThat(jobs.job(LabelJob.KIND, LabelJob.FORCE + "=" + other, "B0"))
+                    .endsWith("B0 is labelled\nok");
         });
     }
 }

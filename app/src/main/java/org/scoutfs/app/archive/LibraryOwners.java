@@ -1,0 +1,54 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.volume.MountedVolume;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
+
+/** Finds the volume that a tape library serves while its agent does not run, so that the drives are free. */
+final class LibraryOwners {
+    private LibraryOwners() {}
+
+    /** Asks the warm places of the other volumes on this host, as far as they are directories. */
+    static void requireNoOther(String library, long fsid) throws IOException {
+        for (MountTable.Entry mount : LocalMounts.all()) {
+            if (uses(mount.mountPoint(), library, fsid)) {
+                throw new IOException("the library " + ShownText.of(library) + " serves the volume at '"
+                        + ShownText.of(mount.mountPoint())
+                        + "'. A library serves one volume: partition it for a second one");
+            }
+        }
+    }
+
+    private static boolean uses(String mountPoint, String library, long fsid) {
+        try (Volume other = new MountedVolume(mountPoint)) {
+            return other.fsid() != fsid
+                    && ArchiveSettings.read(other).stores().stream()
+                            .anyMatch(store -> store.state().isUsable() && library.equals(libraryOf(store.place())));
+        } catch (FsException e) {
+            // A mount that has failed says nothing.
+            return false;
+        }
+    }
+
+    /** Empty unless it is the directory of a tape store. */
+    private static String libraryOf(String place) {
+        try {
+            return Storages.isRemote(place)
+                    ? ""
+                    : TapeSettings.decode(
+                                    Files.readAllBytes(NameText.path(place).resolve(TapeSettings.NAME)))
+                            .library();
+        } catch (IOException | IllegalArgumentException e) {
+            return "";
+        }
+    }
+}

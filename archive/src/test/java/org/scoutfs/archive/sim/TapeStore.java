@@ -353,7 +353,11 @@ final class TapeStore extends SimulatedStore {
 
     @Override
     boolean isDamageIn(String message) {
-        return super.isDamageIn(message) || damagedCartridges.stream().anyMatch(message::contains);
+        // A write error may leave a bad block, too.
+        return super.isDamageIn(message)
+                || damagedCartridges.stream().anyMatch(message::contains)
+                || room.cartridges.values().stream()
+                        .anyMatch(cartridge -> message.contains(cartridge.barcode()) && cartridge.hasBadBlock());
     }
 
     /** A file has got the record of a copy. */

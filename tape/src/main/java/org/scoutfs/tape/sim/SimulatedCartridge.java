@@ -129,6 +129,10 @@ public final class SimulatedCartridge {
         objects.set((int) position, new Recorded(old.length, old.kept, old.file, old.endBytes, false));
     }
 
+    public boolean hasBadBlock() {
+        return objects.stream().anyMatch(object -> !object.readable);
+    }
+
     /** Changes a byte so that the drive does not notice. */
     public void corrupt(long position, int offset) {
         Recorded old = objects.get((int) position);

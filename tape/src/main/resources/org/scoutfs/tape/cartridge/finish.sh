@@ -53,5 +53,8 @@ place() {
     done
 }
 
+echo 'It knows only the files on these cartridges, and cannot tell whether others are missing:'
+find scoutfs -name header -exec cat {} + | grep -o ' barcode=[^ ]*' | cut -d = -f 2 | sort -u | paste -sd ' '
+
 # The first line keeps the list from being empty.
 { sha256sum /dev/null; versions | latest | place; } | sha256sum --quiet -c && echo 'All files that have a sum are right.'

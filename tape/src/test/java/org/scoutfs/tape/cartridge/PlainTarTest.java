@@ -250,7 +250,7 @@ class PlainTarTest {
             appender.add(new Transfer(MadeFile.described(1, "sparse", size), lastPartOnly));
             appender.confirm();
         }
-        assertThat(bench.tape.usedBytes()).isLessThan(20_000);
+        assertThat(bench.tape.usedBytes()).isLessThan(30_000);
         extract();
         assertSumsPass();
         assertThat(succeed("stat -c %s files/sparse; tail -c 2 files/sparse")).isEqualTo(size + "\nxx");

@@ -94,7 +94,10 @@ public final class LabelJob {
         }
         CartridgeRecord record = data.cartridges().get(barcode);
         if (library.hasRobot() && record != null && !record.isEmpty() && record.state() != State.LOST) {
-            job.print(barcode + " is labelled already");
+            job.print(barcode + " is labelled already"
+                    + (force == null
+                            ? ""
+                            : ", and is not erased: 'scoutfs tape repack' frees a cartridge of this store"));
         } else {
             label(barcode);
         }

@@ -139,6 +139,10 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void close() {
-        file.close();
+        if (Closes.OF_HOST == null) {
+            file.close();
+        } else {
+            Closes.OF_HOST.close(ino, file::close);
+        }
     }
 }

@@ -67,7 +67,7 @@ class RecallOrderTest {
     private static List<Long> released(TapeFixture site, int cartridges, int each, long bytes) throws Exception {
         site.addStore(
                 "A",
-                cartridges + 1,
+                cartridges + cartridges / 4,
                 SINGLE,
                 barcode -> new SimulatedCartridge(barcode, (each + 1L) << 16, SimulatedCartridge.LTO9_BYTES));
         // staging makes states, and their copies would load a cartridge too

@@ -343,11 +343,20 @@ public final class CartridgeWriter implements AutoCloseable {
                 writers.failed(label.barcode(), isProtected(e) ? 2 : 1);
             }
             data.cartridges().change(label, record -> after(record, e));
-            String advice = isOfCartridge(e) && writers.failsAgain(label.barcode())
-                    ? ". No cartridge with room works: if the drives are sound, label more with 'scoutfs tape label'"
-                    : "";
+            String advice = isOfCartridge(e) && writers.failsAgain(label.barcode()) ? askForAnother() : "";
             throw new IOException("cartridge " + label.barcode() + ": " + Reason.of(e) + advice, e);
         }
+    }
+
+    /** The one that fails is still tried, since the drives may be at fault. Returns the advice. */
+    private String askForAnother() throws IOException {
+        Library library = libraries.of(store);
+        CartridgeRecord.barcodes(data.cartridges().all(), State.OPEN).stream()
+                .filter(barcode -> !writers.failsAgain(barcode)
+                        && library.obstacle(barcode).isEmpty())
+                .findFirst()
+                .ifPresent(library::want);
+        return ". No cartridge with room works: if the drives are sound, label more with 'scoutfs tape label'";
     }
 
     private static boolean isProtected(@Nullable Throwable failure) {

@@ -60,7 +60,7 @@ class TypedWordsTest {
     private static final Set<String> NAMES = Set.of("NAME", "OPTION[,OPTION...]", "COMMAND", "FIELD");
 
     /** These would do something. */
-    private static final Set<String> NOT_RUN = Set.of("demo", "support", "help", "completion", "man-page");
+    private static final Set<String> NOT_RUN = Set.of("demo", "simulate", "support", "help", "completion", "man-page");
 
     private static final List<String> WRONG = List.of(
             "",

@@ -37,15 +37,27 @@ public final class RebuildOptions {
             names = "--last",
             paramLabel = "BARCODE",
             split = ",",
+            converter = Barcode.class,
             description = "Read only these cartridges, which each store has written last, and those that may have been"
                     + " written since. The others are read when their files are needed. Default: read all.")
     private List<String> last = List.of();
 
-    static final class Id implements ITypeConverter<String> {
+    /** Takes the id of a store. */
+    public static final class Id implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
             if (!text.matches("[0-9a-f]{16}")) {
                 throw new TypeConversionException("the id of a store has 16 digits 0-9 and a-f");
+            }
+            return text;
+        }
+    }
+
+    static final class Barcode implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (!Barcodes.problem(text).isEmpty()) {
+                throw new TypeConversionException(Barcodes.problem(text));
             }
             return text;
         }
@@ -64,11 +76,7 @@ public final class RebuildOptions {
         if (again && !last.isEmpty()) {
             throw new ParameterException(command, "--all and --last exclude each other");
         }
-        for (String barcode : last) {
-            if (!Barcodes.problem(barcode).isEmpty()) {
-                throw new ParameterException(command, Barcodes.problem(barcode));
-            }
-        }
+
         Scope scope = new Scope(last, again);
         if (!ids.isEmpty() && ids.size() != stores.names().size()) {
             throw new ParameterException(command, "give one --id for each --store");

@@ -3,6 +3,7 @@ package org.scoutfs.app.tape;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.archive.RebuildOptions;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,6 +36,7 @@ final class LabelCommand extends JobCommand {
     @Option(
             names = "--of-store",
             paramLabel = "ID",
+            converter = RebuildOptions.Id.class,
             description = "With --force: also erase cartridges of the ScoutFS store with this id. Its files on them are"
                     + " lost.")
     private String ofStore = "";

@@ -38,7 +38,7 @@ class TapeMistakesTest {
                                 "one",
                                 Edit.LEFT_OUT),
                         "is overwritten",
-                        9),
+                        5),
                 Arguments.of(
                         new Mistake(
                                 "the position is saved past files that wait for tape",
@@ -54,7 +54,7 @@ class TapeMistakesTest {
                                 "contains",
                                 Edit.TRUE),
                         "is gone|cannot be read|damaged copy|all files are in",
-                        4));
+                        6));
     }
 
     @ParameterizedTest(name = "{0}")

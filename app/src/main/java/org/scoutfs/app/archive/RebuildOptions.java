@@ -15,6 +15,7 @@ import org.scoutfs.archive.tape.jobs.RebuildJob;
 import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.archive.tape.rebuild.Scope;
+import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
@@ -55,7 +56,8 @@ public final class RebuildOptions {
 
     static final class Barcode implements ITypeConverter<String> {
         @Override
-        public String convert(String text) {
+        public String convert(String word) {
+            String text = EmptyWords.given(word);
             if (!Barcodes.problem(text).isEmpty()) {
                 throw new TypeConversionException(Barcodes.problem(text));
             }

@@ -47,7 +47,7 @@ public final class EmptyWords {
     }
 
     /** What the user gave. */
-    static String given(String text) {
+    public static String given(String text) {
         return text.replace(EMPTY, "");
     }
 

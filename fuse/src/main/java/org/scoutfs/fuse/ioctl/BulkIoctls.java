@@ -30,6 +30,24 @@ final class BulkIoctls {
     }
 
     /**
+     * Before Linux 5.14 the inode of a descriptor is not shown. An agent still has to change marks in this way, since
+     * setxattr would wait for a write that waits for the agent. It names inodes by number, so any writable place will
+     * do.
+     */
+    private static void checkWritable(IoctlCall c, BulkOrder order) throws FsException {
+        try {
+            c.descriptors().checkWritable(c.u32(36), c.ino());
+        } catch (FsException e) {
+            if (e.errno() != Errno.EOPNOTSUPP
+                    || order != BulkOrder.CHANGE_ATTRIBUTES
+                    || !c.isAdministrator()
+                    || !c.descriptors().hasWritable(c.ino(), false)) {
+                throw e;
+            }
+        }
+    }
+
+    /**
      * {@code in_ptr@0 in_bytes@8 out_ptr@16 out_bytes@24 order@32:u32 fd@36:u32}, the last one being the descriptor on
      * which it is made: by it the place is known through which the caller reaches the volume, which may be read-only
      * and have other mounts in it.
@@ -47,7 +65,7 @@ final class BulkIoctls {
             throw new FsException(Errno.EINVAL);
         }
         if (order.needsWritablePlace()) {
-            c.descriptors().checkWritable(c.u32(36), c.ino());
+            checkWritable(c, order);
         }
         // The paths of a user's request mean what they mean to open(2), also for root.
         CallerNames names = c.isAdministrator() && !order.isOfUsers()

@@ -134,6 +134,10 @@ public record CatalogInode(
         return new CatalogInode(item, List.of(), null, null);
     }
 
+    public CatalogInode withRuns(List<Run> other) {
+        return new CatalogInode(item, xattrs, target, other);
+    }
+
     public CatalogInode withItem(InodeItem other) {
         return new CatalogInode(other, xattrs, target, runs);
     }

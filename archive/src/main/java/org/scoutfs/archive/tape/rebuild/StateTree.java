@@ -173,7 +173,7 @@ final class StateTree {
                     one.getKey(),
                     CatalogRecord.Kind.INODE,
                     0,
-                    new CatalogInode(item, directory.inode.xattrs(), directory.inode.target(), runs).encode()));
+                    directory.inode.withItem(item).withRuns(runs).encode()));
         }
     }
 }

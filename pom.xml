@@ -114,10 +114,11 @@
         <test.timeout>1200</test.timeout>
 
         <!-- The tiers of tests (CONTRIBUTING.md) as tag expressions. No test has the tag "off". -->
-        <tier.quick>!slow &amp; !system</tier.quick>
+        <tier.quick>!slow &amp; !system &amp; !simulation</tier.quick>
         <tier.slow>off</tier.slow>
         <tier.system>off</tier.system>
-        <test.tiers>(${tier.quick}) | (${tier.slow}) | (${tier.system})</test.tiers>
+        <tier.simulation>off</tier.simulation>
+        <test.tiers>(${tier.quick}) | (${tier.slow}) | (${tier.system}) | (${tier.simulation})</test.tiers>
         <test.unit-tags>${test.tiers}</test.unit-tags>
         <test.integration-tags>${test.tiers}</test.integration-tags>
         <!-- Where the tests of this build record their skips for the module summary. -->
@@ -513,6 +514,17 @@
                 <test.alone-forks>2</test.alone-forks>
                 <test.forks>3</test.forks>
                 <test.jit>${test.frugal-jit}</test.jit>
+                <style>skip</style>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The tests tagged "simulation", instead of the quick ones and the formatter. Their time is simulated, so they may be starved. -->
+            <id>simulation</id>
+            <properties>
+                <tier.quick>off</tier.quick>
+                <tier.simulation>simulation</tier.simulation>
+                <test.jit>${test.frugal-jit}</test.jit>
+                <test.timeout>4200</test.timeout>
                 <style>skip</style>
             </properties>
         </profile>

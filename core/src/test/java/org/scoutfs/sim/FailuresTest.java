@@ -25,7 +25,7 @@ class FailuresTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2, 8, 14, 174, 175, 311, 1031, 1189})
-    @Tag("slow")
+    @Tag("simulation")
     void healthyHostsGoOnInTime(long seed) throws Exception {
         assertThat(findsNothing(seed).changes()).isPositive();
     }
@@ -41,7 +41,7 @@ class FailuresTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void hundredSeedsMeetEachFailure() throws Exception {
         Set<String> met = new HashSet<>();
         for (int seed = 1; seed <= SEEDS; seed++) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.sim.Mistake.Edit;
 
 /** Whoever watches has to see: each of these mistakes is found, by the simulated cluster or by cutting the power. */
-@Tag("system")
+@Tag("simulation")
 class MistakesTest {
     private static final int ATTEMPTS = Integer.getInteger("scoutfs.attempts", 10);
     private static final int FAILURE_SEEDS = 100;

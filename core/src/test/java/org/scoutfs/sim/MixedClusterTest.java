@@ -44,7 +44,7 @@ class MixedClusterTest {
 
     /** The seeds beyond the range have each found a fault once. */
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void theRulesHoldForEveryKindOfHost() throws Exception {
         Set<String> met = new HashSet<>();
         for (long seed : LongStream.concat(LongStream.rangeClosed(1, 55), LongStream.of(136, 492, 498, 640, 738, 994))

@@ -27,7 +27,7 @@ class SimulatorTest {
 
     /** One of the two seeds has restarts only, so that no mount may be fenced. */
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void daemonsFollowOneAnother() throws Exception {
         long seed = Seeds.next("SimulatorTest");
         for (int i = 0; i < 2; i++) {
@@ -39,7 +39,7 @@ class SimulatorTest {
 
     /** With deaths of leaders and restarts of daemons. */
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void aSecureClusterDoesTheSame() throws Exception {
         long seed = Seeds.next("SimulatorTest");
         Outcome outcome =
@@ -51,7 +51,7 @@ class SimulatorTest {
 
     /** The host loses power while the threads of its killed daemon still run. */
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void aHostDiesBeforeItsKilledDaemonHasEnded() throws Exception {
         assertThat(Outcome.of(Plan.withRestarts(7718473855153L, MOUNTS, CHANGES))
                         .finding())

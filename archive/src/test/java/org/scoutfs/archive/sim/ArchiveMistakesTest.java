@@ -13,7 +13,7 @@ import org.scoutfs.sim.Mistake;
 import org.scoutfs.sim.Mistake.Edit;
 
 /** Faults that the archive once had, or could have, are planted in it, and each is found within 100 seeds. */
-@Tag("system")
+@Tag("simulation")
 @ExtendWith(QuietEngine.class)
 class ArchiveMistakesTest {
 

@@ -31,7 +31,7 @@ class ArchiveSimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void aRangeOfSeedsFindsNothingAndHasAllEvents() {
         SeedRange.run(
                 FIRST,

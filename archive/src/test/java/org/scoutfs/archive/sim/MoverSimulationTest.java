@@ -18,7 +18,7 @@ import org.scoutfs.sim.Scenario;
 
 /** See docs/dev/simulation.md#with-movers. */
 @ExtendWith(QuietEngine.class)
-@Tag("slow")
+@Tag("simulation")
 class MoverSimulationTest {
     /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
     private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 20);

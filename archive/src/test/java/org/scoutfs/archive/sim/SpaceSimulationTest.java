@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** See docs/dev/simulation.md#with-a-full-data-device. */
 @ExtendWith(QuietEngine.class)
-@Tag("slow")
+@Tag("simulation")
 class SpaceSimulationTest {
     /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
     private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 25);

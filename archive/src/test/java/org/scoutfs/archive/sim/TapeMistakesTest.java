@@ -13,7 +13,7 @@ import org.scoutfs.sim.Mistake;
 import org.scoutfs.sim.Mistake.Edit;
 
 /** As {@link ArchiveMistakesTest}, for the seeds with tape. */
-@Tag("system")
+@Tag("simulation")
 @ExtendWith(QuietEngine.class)
 class TapeMistakesTest {
     @TempDir

@@ -15,7 +15,7 @@ import org.scoutfs.sim.Scenario;
 
 /** See docs/dev/simulation.md#with-tape. */
 @ExtendWith(QuietEngine.class)
-@Tag("slow")
+@Tag("simulation")
 class TapeSimulationTest {
     /** More for a soak: {@code -Dscoutfs.rounds=1000}. */
     private static final int ROUNDS = Integer.getInteger("scoutfs.rounds", 20);

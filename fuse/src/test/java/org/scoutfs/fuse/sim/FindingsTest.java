@@ -21,7 +21,7 @@ import org.scoutfs.sim.Outcome;
 import org.scoutfs.sim.Scenario;
 
 /** What the simulation has found in the FUSE module. The oracle judges each call of these scripts. */
-@Tag("slow")
+@Tag("simulation")
 class FindingsTest {
     private static final long MILLISECOND = 1_000_000;
 

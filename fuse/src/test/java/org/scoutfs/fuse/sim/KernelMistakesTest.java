@@ -15,7 +15,7 @@ import org.scoutfs.sim.MistakenEngine;
 import org.scoutfs.sim.Scenario;
 
 /** Each of these mistakes is planted in the FUSE module, and found by one of the seeds 1 to 100. */
-@Tag("system")
+@Tag("simulation")
 class KernelMistakesTest {
     private static final int SEEDS = 100;
     private static final String REVOKE = "cache/KernelCache.revoke";

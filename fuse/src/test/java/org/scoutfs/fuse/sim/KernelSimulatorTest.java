@@ -23,7 +23,7 @@ class KernelSimulatorTest {
 
     /** Each system call, request, reply and notification comes at the same time again. */
     @Test
-    @Tag("slow")
+    @Tag("simulation")
     void theSameSeedDoesTheSame() throws Exception {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();

@@ -69,6 +69,11 @@ public interface CallerThread {
         return Program.OWN;
     }
 
+    /** Whether the current work is for a server whose clients repeat what fails with EAGAIN. May be costly. */
+    default boolean retries() {
+        return false;
+    }
+
     /** This thread is about to wait. Runs on it; must not wait itself. May come several times per request. */
     default void onBlocking() {}
 
@@ -116,6 +121,11 @@ public interface CallerThread {
     /** As {@link #program} of the current thread. */
     static Program currentProgram() {
         return CurrentCaller.get().program();
+    }
+
+    /** As {@link #retries} of the current thread. */
+    static boolean currentRetries() {
+        return CurrentCaller.get().retries();
     }
 
     /** Tells the current thread, if it wants to know, that it is about to wait. */

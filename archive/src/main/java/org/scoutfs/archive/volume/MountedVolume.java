@@ -124,10 +124,10 @@ public final class MountedVolume implements Volume {
         try {
             return new MountedFile(this, ino, openInode(ino, OpenFlags.O_RDWR), false);
         } catch (FsException e) {
-            if (e.errno() != Errno.ETXTBSY) {
+            if (e.errno() != Errno.ETXTBSY && e.errno() != Errno.EAGAIN) {
                 throw e;
             }
-            // it is being executed: nobody may open it for writing, but blocks can be moved into it
+            // It is being executed, or a client has a delegation or lease of it. Blocks can still be moved into it.
             return new MountedFile(this, ino, openToRead(ino), true);
         }
     }

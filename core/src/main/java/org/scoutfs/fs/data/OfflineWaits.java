@@ -63,6 +63,14 @@ final class OfflineWaits {
             this.op = op;
             this.id = id;
         }
+
+        boolean isWoken() {
+            return over && errno == 0;
+        }
+
+        boolean hasFailed() {
+            return errno != 0;
+        }
     }
 
     private static final Comparator<Waiter> ORDER = (a, b) -> {
@@ -78,7 +86,9 @@ final class OfflineWaits {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final TreeSet<Waiter> waiters = new TreeSet<>(ORDER);
+    private final RetriedWaits retried = new RetriedWaits();
     private final Counter waits;
+    private final Counter retries;
     private final Counter refused;
     private final LongSupplier nanoTime;
     private final int most;
@@ -101,6 +111,7 @@ final class OfflineWaits {
         this.nanoTime = nanoTime;
         this.waits = counters.get(forSpace ? "space_wait" : "data_wait");
         this.refused = counters.get(forSpace ? "space_wait_refused" : "data_wait_refused");
+        this.retries = counters.get(forSpace ? "space_wait_retry" : "data_wait_retry");
         this.most = most;
         this.forSpace = forSpace;
         counters.gauge(forSpace ? "space_waiting" : "data_waiting", this::count);
@@ -113,7 +124,22 @@ final class OfflineWaits {
 
     /** Operations waiting now. */
     int count() {
+        if (count != 0) {
+            lock.lock();
+            try {
+                expire();
+            } finally {
+                lock.unlock();
+            }
+        }
         return count;
+    }
+
+    /** Under the lock. */
+    private void expire() {
+        if (retried.size() != 0) {
+            retried.expire(nanoTime.getAsLong(), most, this::remove);
+        }
     }
 
     /**
@@ -128,6 +154,7 @@ final class OfflineWaits {
             if (ended) {
                 throw new FsException(Errno.ENOLINK, "the mount ends: offline contents are not waited for");
             }
+            expire();
             if (waiters.size() >= most) {
                 throw refuse(ino);
             }
@@ -160,9 +187,14 @@ final class OfflineWaits {
      * Waits until something of the inode changed; no lock of any kind is held. Or puts the calling thread's work aside
      * and leaves by {@link ParkedWork}.
      *
-     * @throws FsException EINTR if the thread was interrupted, ENOLINK after {@link #end}, or what {@link #fail} said
+     * @throws FsException EINTR if the thread was interrupted, ENOLINK after {@link #end}, or what {@link #fail} said;
+     *     EAGAIN at once for an NFS server ({@link RetriedWaits})
      */
     void await(Waiter waiter) throws FsException {
+        if (CallerThread.currentRetries()) {
+            retry(waiter);
+            return;
+        }
         waits.increment();
         CallerThread.Place place;
         try {
@@ -196,6 +228,42 @@ final class OfflineWaits {
             place.resume(waiter.errno);
         }
         throw new ParkedWork();
+    }
+
+    /** Returns only if the wait is over already. */
+    private void retry(Waiter fresh) throws FsException {
+        lock.lock();
+        try {
+            if (fresh.isWoken()) {
+                return;
+            }
+            Waiter waiter = fresh.hasFailed() ? fresh : retried.ask(fresh, nanoTime.getAsLong());
+            if (waiter != fresh) {
+                remove(fresh);
+            }
+            if (waiter.hasFailed()) {
+                // NFS has no word for most errors of agents.
+                throw new FsException(
+                        waiter.errno == Errno.ENOSPC.number() ? Errno.ENOSPC : Errno.EIO,
+                        "inode " + waiter.ino + ": the wait of an NFS client was ended with errno " + waiter.errno);
+            }
+            (waiter == fresh ? waits : retries).increment();
+            throw new FsException(Errno.EAGAIN);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends the waits of NFS clients with an error, which each gets with its next request that has to wait. */
+    void failRetried(Errno errno) {
+        List<Waiter> all;
+        lock.lock();
+        try {
+            all = retried.waiters();
+        } finally {
+            lock.unlock();
+        }
+        all.forEach(waiter -> finish(waiter, errno.number()));
     }
 
     private void block(Waiter waiter) throws FsException {
@@ -333,6 +401,7 @@ final class OfflineWaits {
         List<Waiting> places = new ArrayList<>();
         lock.lock();
         try {
+            expire();
             Waiter at = waiters.higher(new Waiter(afterIno, afterBlock, Integer.MAX_VALUE, Long.MAX_VALUE));
             while (at != null) {
                 Waiter first = at;

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.alloc.DataAllocator;
 import org.scoutfs.counter.Trouble;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.SpaceDemand;
@@ -299,7 +300,12 @@ final class SpaceWaits {
     }
 
     private void serveWriters(@Nullable SpaceOffer now) throws FsException {
-        if (now == null || !letsWait(now) || now.equals(futile) || findsBlocks()) {
+        boolean hopeless = !letsWait(now) || Objects.equals(now, futile);
+        if (hopeless) {
+            // When they come back, what is known of the offer is too old to refuse them.
+            writers.failRetried(Errno.ENOSPC);
+        }
+        if (now == null || hopeless || findsBlocks()) {
             stalledNanos = 0;
             writers.wakeAll();
             return;

@@ -20,6 +20,7 @@ import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.TestClient;
 import org.scoutfs.fs.TestVolume;
+import org.scoutfs.host.CallerThread;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.StageSource;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
@@ -226,5 +227,32 @@ class OfflineWaitsTest {
         waits.await(second);
         assertThat(waits.count()).isZero();
         waits.register(1, 2, READ);
+    }
+
+    /** Returns the result or the errno of a read of a block for an NFS server. */
+    private Object readForNfs(int block) {
+        CallerThread server = new CallerThread() {
+            @Override
+            public boolean retries() {
+                return true;
+            }
+        };
+        FutureTask<Object> read = new FutureTask<>(
+                () -> tryIt(() -> a.vfs.read(file, (long) block * BLOCK, MemorySegment.ofArray(new byte[BLOCK]))));
+        CallerThread.runAs(server, read);
+        return read.resultNow();
+    }
+
+    @Test
+    void anNfsServerIsToldToTryAgainWhileItsWaitStaysListed() throws Exception {
+        assertThat(readForNfs(3)).isEqualTo(Errno.EAGAIN);
+        assertThat(readForNfs(3)).isEqualTo(Errno.EAGAIN);
+        assertThat(readForNfs(0)).isEqualTo(BLOCK);
+        assertThat(archive.dataWaiting(0, 0, 0, 100)).containsExactly(new Waiting(ino, 3, READ));
+
+        stage(a, file, 2, 4);
+
+        assertThat(archive.dataWaiting(0, 0, 0, 100)).isEmpty();
+        assertThat(readForNfs(3)).isEqualTo(BLOCK);
     }
 }

@@ -28,6 +28,9 @@ public final class CallerCredentials implements Credentials {
     private long effective;
     private boolean checked;
 
+    /** The last thread that was found not to be one of the kernel's NFS server. */
+    private int otherThread;
+
     /** Only where the kernel leaves callers unchecked. */
     private @Nullable RootRights rootRights;
 
@@ -121,6 +124,37 @@ public final class CallerCredentials implements Credentials {
         return true;
     }
 
+    /** As {@link CallerState#locksClosedDescriptor}. */
+    public boolean locksClosedDescriptor() {
+        return new CallerState(files).locksClosedDescriptor(pid);
+    }
+
+    /** Reads {@code /proc}, so it is not for each request. */
+    public CallerKind kind() {
+        return pid == 0 ? CallerKind.LOCAL : CallerKind.of(files, pid);
+    }
+
+    /** Whether the caller is a thread of the kernel's NFS server. A thread that is none costs nothing the next time. */
+    public boolean isKernelNfsServer() {
+        if (pid == 0 || pid == otherThread) {
+            return false;
+        }
+        try {
+            if (files.read(pid, "comm").equals("nfsd\n") && isKernelThread(files.read(pid, "status"))) {
+                return true;
+            }
+        } catch (IOException e) {
+            // It has ended.
+        }
+        otherThread = pid;
+        return false;
+    }
+
+    /** Such a thread is a child of kthreadd, and has no memory of its own. */
+    private static boolean isKernelThread(String status) {
+        return status.contains("\nPPid:\t2\n") && !status.contains("\nVmSize:");
+    }
+
     private void load() {
         if (loaded) {
             return;
@@ -133,7 +167,12 @@ public final class CallerCredentials implements Credentials {
         }
 
         try {
-            parse(files.read(pid, "status"));
+            String status = files.read(pid, "status");
+            parse(status);
+            if (uid != 0 && isKernelThread(status)) {
+                // It acts for a user, but /proc shows the rights that it has for itself.
+                effective = 0;
+            }
         } catch (IOException e) {
             // Gone, or in a pid namespace we cannot see: without proof nobody has a capability.
             return;

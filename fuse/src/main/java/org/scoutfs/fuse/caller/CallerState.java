@@ -14,6 +14,9 @@ public final class CallerState {
 
     private static final String GETDENTS64 = isAmd64() ? "217" : "61";
 
+    private static final String FCNTL = isAmd64() ? "72" : "25";
+    private static final String F_SETLKW = "0x7";
+
     private static final long KILL = 1L << 8;
 
     /** Signals that end a process with a core dump: QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, XCPU, XFSZ, SYS. */
@@ -152,6 +155,22 @@ public final class CallerState {
             return Character.isDigit(call.charAt(0)) ? call : null;
         } catch (IOException | RuntimeException e) {
             return null;
+        }
+    }
+
+    /** Whether the thread sleeps in fcntl(F_SETLKW) on a descriptor that another thread has closed meanwhile. */
+    public boolean locksClosedDescriptor(int tid) {
+        String call = systemCall(tid);
+        String[] words = call == null ? new String[0] : call.split(" ", 4);
+        if (words.length < 4 || !words[0].equals(FCNTL) || !words[2].equals(F_SETLKW)) {
+            return false;
+        }
+        try {
+            return files.read(tid, "fdinfo/" + Integer.decode(words[1])).isEmpty();
+        } catch (NoSuchFileException e) {
+            return true;
+        } catch (IOException | NumberFormatException e) {
+            return false;
         }
     }
 

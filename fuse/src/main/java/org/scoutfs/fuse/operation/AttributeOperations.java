@@ -11,6 +11,7 @@ import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
+import org.scoutfs.fuse.caller.CallerKind;
 import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
@@ -163,7 +164,9 @@ final class AttributeOperations {
             // Kept by the kernel unless it is told to forget before it has the reply: marked first.
             session.mark(x.ino(), KernelGroup.ATTRIBUTES);
         }
-        byte[] value = session.vfs.getxattr(x.caller(), x.ino(), name);
+        byte[] value = DosAttributes.isName(name) && x.caller().kind() == CallerKind.SAMBA
+                ? DosAttributes.get(session.vfs, x.caller(), x.ino())
+                : session.vfs.getxattr(x.caller(), x.ino(), name);
         int room = r.int32(GetxattrIn.BYTES);
         if (room == 0) {
             return length(x, value.length);

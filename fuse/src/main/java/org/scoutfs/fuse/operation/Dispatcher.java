@@ -8,6 +8,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.fuse.caller.CallerKind;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Request;
@@ -165,6 +166,10 @@ public final class Dispatcher implements RequestHandler {
         if (before != null) {
             parked.begun(before);
             x.wasAside(clock.nanoTime() - before.first);
+            if (before.errno == Errno.ENODATA.number() && x.caller().kind() == CallerKind.SAMBA) {
+                // Samba would report that there is no such file.
+                return EIO;
+            }
             if (before.errno != 0) {
                 return Failures.toKernel(before.errno);
             }

@@ -45,7 +45,7 @@ final class OpenOperations {
                 && (!session.vfs.isOwn(ino) || session.groups.of(ino).isWanted());
         OpenFile file = session.vfs.open(x.caller(), ino, flags, kill);
         awaitContentsToAppendTo(file, flags);
-        Handle handle = opened(file, flags);
+        Handle handle = opened(file, flags, file.writable() && x.caller().isKernelNfsServer());
         session.mark(ino, KernelGroup.OPENED);
         long fh = session.files.give(x, handle);
         int openFlags = openFlags(handle, flags);
@@ -89,9 +89,9 @@ final class OpenOperations {
     }
 
     /** The handle of a file that was there before. */
-    private Handle opened(OpenFile file, int flags) throws FsException {
+    private Handle opened(OpenFile file, int flags, boolean paged) throws FsException {
         long ino = file.ino();
-        Handle handle = handle(file, flags, false);
+        Handle handle = handle(file, flags, false, paged);
         try {
             if (handle.canStore() && session.groups.of(ino).mayHavePages(ino)) {
                 // Pages that were filled under a lock for reading: from here on they may be changed behind our back.
@@ -123,7 +123,7 @@ final class OpenOperations {
             return openInstead(x, name, flags);
         }
         cache.changedNames(x, x.ino());
-        return created(x, name, created.attributes(), handle(created.file(), flags, true), flags);
+        return created(x, name, created.attributes(), handle(created.file(), flags, true, false), flags);
     }
 
     /**
@@ -141,7 +141,7 @@ final class OpenOperations {
                 throw new FsException(Errno.ESTALE);
             }
             OpenFile file = session.vfs.open(new CallerChecks(x.caller()), ino, flags & ~Modes.O_CREAT);
-            Handle handle = opened(file, flags);
+            Handle handle = opened(file, flags, false);
             int length = created(x, name, session.vfs.getattr(ino), handle, flags);
             done = true;
             return length;
@@ -157,7 +157,7 @@ final class OpenOperations {
         int flags = r.int32(CreateIn.FLAGS);
         x.caller().creating(r.int32(CreateIn.UMASK), r.supplementaryGroup());
         Vfs.Created created = session.vfs.tmpfile(x.caller(), x.ino(), r.int32(CreateIn.MODE), flags);
-        return created(x, null, created.attributes(), handle(created.file(), flags, true), flags);
+        return created(x, null, created.attributes(), handle(created.file(), flags, true, false), flags);
     }
 
     private int created(Exchange x, byte @Nullable [] name, Attributes attributes, Handle handle, int flags) {
@@ -196,17 +196,22 @@ final class OpenOperations {
         return 0;
     }
 
-    /** @param created nobody has seen anything of the file yet */
-    private Handle handle(OpenFile file, int flags, boolean created) {
+    /**
+     * @param created nobody has seen anything of the file yet
+     * @param paged writes go through the page cache. Past it, the kernel's NFS server sends a write page by page, and
+     *     each would need a commit
+     */
+    private Handle handle(OpenFile file, int flags, boolean created, boolean paged) {
         int access = flags & Modes.O_ACCMODE;
         boolean mapsDirect = session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP);
-        boolean direct = !session.terms.keepsAttributes() || bypassesPages(file, flags, mapsDirect);
+        boolean direct = !session.terms.keepsAttributes() || !paged && bypassesPages(file, flags, mapsDirect);
         if (!Modes.isWritable(access)) {
             return knowing(new Handle(file, false, direct, null));
         }
         // A kernel that maps files past whose pages it writes drops the pages that are in the way.
-        boolean keptBefore =
-                !mapsDirect && !created && session.groups.of(file.ino()).has(file.ino(), KernelGroup.PAGES);
+        boolean keptBefore = (paged || !mapsDirect)
+                && !created
+                && session.groups.of(file.ino()).has(file.ino(), KernelGroup.PAGES);
         return knowing(new Handle(
                 file, false, direct, session.files.writable.opened(file.ino(), access == Modes.O_RDWR, keptBefore)));
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.caller.CallerKind;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.CallerThread.EndsBy;
 import org.scoutfs.host.HostThreads;
@@ -220,6 +221,11 @@ public final class Reader implements CallerThread {
     @Override
     public Program program() {
         return new Program(exchange().request().uid(), exchange().request().pid());
+    }
+
+    @Override
+    public boolean retries() {
+        return exchange().caller().kind() == CallerKind.NFS_SERVER;
     }
 
     /** The interrupt may have come before there was anything to interrupt. */

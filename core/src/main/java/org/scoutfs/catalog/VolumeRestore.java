@@ -114,7 +114,7 @@ public final class VolumeRestore {
             CatalogSurvey survey = new CatalogSurvey(entries, progress);
             source.forEach(new CatalogReader(survey, largeBytes));
             survey.check(restoration.formatVersion());
-            restoration.reserve(survey.nextIno());
+            restoration.reserve(restoration.firstUnusedIno(survey.nextIno()));
             RestoredInodes inodes =
                     new RestoredInodes(restoration, contents, done -> progress.at(done, survey.inodes()));
             for (SortedEntries present = entries; present != null; ) {

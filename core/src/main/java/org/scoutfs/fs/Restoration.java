@@ -14,6 +14,7 @@ import org.scoutfs.format.Key;
 import org.scoutfs.format.Keys;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.QuotaRule;
+import org.scoutfs.format.Timespec;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.item.ItemCache;
@@ -31,6 +32,15 @@ import org.scoutfs.trans.Hold;
  */
 public final class Restoration implements AutoCloseable {
     private static final byte[] NO_VALUE = new byte[0];
+
+    private static final long START_SECONDS = 1_577_836_800;
+    private static final long INOS_PER_MILLI = 64;
+
+    /** So many inode numbers are skipped even if the clock is wrong. */
+    private static final long MIN_SKIPPED_INOS = 1L << 32;
+
+    /** Half of the numbers that a FUSE mount can use. */
+    private static final long MAX_SKIPPED_INO = 1L << 47;
 
     private final FsContext fs;
     private final ItemCache items;
@@ -75,6 +85,24 @@ public final class Restoration implements AutoCloseable {
         if (given.count() != count) {
             throw new FsException(Errno.ENOSPC, "there are no inode numbers behind " + Long.toUnsignedString(nextIno));
         }
+    }
+
+    /**
+     * Returns a number above all that the lost volume has given to files after its catalog was written, also if it was
+     * itself restored from that catalog. NFS clients still have handles of such files, and a handle is an inode number.
+     *
+     * <p>The number follows the time of day, and grows by more than a volume uses: 64 each millisecond since 2020.
+     *
+     * @param nextIno the first number that the catalog does not know
+     */
+    public long firstUnusedIno(long nextIno) {
+        if (Long.compareUnsigned(nextIno, MAX_SKIPPED_INO) >= 0) {
+            return nextIno;
+        }
+        Timespec now = fs.now();
+        long millis = (Math.clamp(now.seconds(), START_SECONDS, Integer.MAX_VALUE * 2L) - START_SECONDS) * 1000
+                + now.nanos() / 1_000_000;
+        return Math.min(MAX_SKIPPED_INO, Math.max(nextIno + MIN_SKIPPED_INOS, millis * INOS_PER_MILLI));
     }
 
     /**

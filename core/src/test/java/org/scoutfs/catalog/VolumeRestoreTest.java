@@ -250,4 +250,26 @@ class VolumeRestoreTest {
             volume.checkAtRest();
         }
     }
+
+    /** NFS clients have handles of the files that were made since the catalog, also in an earlier restored volume. */
+    @Test
+    void noRestoreGivesNumbersThatAnEarlierVolumeHasGiven() throws Exception {
+        MountedCatalog catalog = randomCatalog(2, 10);
+        long used = NEXT_INO + 1_000_000;
+        for (int minutes = 0; minutes < 2; minutes++) {
+            long later = TimeUnit.MINUTES.toNanos(minutes);
+            try (Volume volume = new Volume(2)) {
+                long first = volume.call(() -> {
+                    volume.node.host.clock().sleep(later);
+                    new VolumeRestore(volume.files(), catalog, ALL, QUIET).run();
+                    return volume.node
+                            .vfs()
+                            .mkdir(ROOT, 1, "new".getBytes(StandardCharsets.UTF_8), 0700)
+                            .ino();
+                });
+                assertThat(first).isGreaterThan(used);
+                used = first + 1_000_000;
+            }
+        }
+    }
 }

@@ -27,6 +27,9 @@ public final class DirectoryNodes {
     /** Parent and place of a node that was reached by its number only. */
     private static final long NOWHERE = 0;
 
+    /** Parent of a node whose place another one has taken. */
+    private static final long DISPLACED = -1;
+
     private final Stripe[] stripes = new Stripe[STRIPES];
 
     /** Node ids that are not the first of their directory: while there is none, no stripe needs to be looked at. */
@@ -90,7 +93,34 @@ public final class DirectoryNodes {
         give(nodeId, parent, place(parent, name), 1);
     }
 
-    /** The kernel has more lookups of a directory at no place: by its number, or from an earlier daemon. */
+    /**
+     * The kernel is being given a lookup of a directory by a file handle, and will now look for its name. It takes the
+     * handle for stale unless that name leads to the same node id. So a node id that the kernel did not know takes the
+     * place of another one.
+     *
+     * @return the inode of the directory in which the kernel has that other one; 0 if there is none
+     */
+    public long giveByHandle(long nodeId) {
+        long ino = NodeId.ino(nodeId);
+        Stripe stripe = stripeOf(ino);
+        synchronized (stripe) {
+            Node first = stripe.nodes.get(ino);
+            Node node = byId(first, nodeId);
+            if (node == null) {
+                node = add(stripe, ino, nodeId, NOWHERE, NOWHERE);
+            }
+            node.lookups++;
+            long parent = NOWHERE;
+            for (Node other = first; other != null && node.parent == NOWHERE; other = other.next) {
+                parent = parent == NOWHERE ? other.parent : parent;
+                other.place = NOWHERE;
+                other.parent = other == node ? NOWHERE : DISPLACED;
+            }
+            return parent == DISPLACED ? 0 : NodeId.ino(parent);
+        }
+    }
+
+    /** The kernel has more lookups of a directory at no place, from an earlier daemon. */
     public void giveByNumber(long nodeId, long lookups) {
         give(nodeId, NOWHERE, NOWHERE, lookups);
     }
@@ -139,7 +169,7 @@ public final class DirectoryNodes {
         Stripe stripe = stripeOf(ino);
         synchronized (stripe) {
             Node node = stripe.nodes.get(ino);
-            return node == null ? NOWHERE : NodeId.ino(node.parent);
+            return node == null || node.parent == DISPLACED ? NOWHERE : NodeId.ino(node.parent);
         }
     }
 
@@ -159,15 +189,6 @@ public final class DirectoryNodes {
     public long[] of(long ino) {
         long[] given = moved.get() == 0 ? NONE : given(ino);
         return given.length == 0 ? new long[] {NodeId.of(ino)} : given;
-    }
-
-    /** Whether the kernel was given this node id of a directory. */
-    public boolean has(long nodeId) {
-        long ino = NodeId.ino(nodeId);
-        Stripe stripe = stripeOf(ino);
-        synchronized (stripe) {
-            return byId(stripe.nodes.get(ino), nodeId) != null;
-        }
     }
 
     private long[] given(long ino) {

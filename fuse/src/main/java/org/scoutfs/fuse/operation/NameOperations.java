@@ -33,14 +33,17 @@ final class NameOperations {
     int lookup(Exchange x) throws FsException {
         byte[] name = x.request().name(0);
         long dir = x.ino();
-        if (!NodeId.isFirst(x.request().nodeId())
-                && !session.directories.has(x.request().nodeId())) {
-            throw new FsException(Errno.ESTALE, "a file handle of an inode that there cannot be");
-        }
+
         x.inFlight().at(DirectoryNodes.place(x.request().nodeId(), name));
         Attributes found = session.vfs.lookupOrNull(x.caller(), dir, name);
         if (found == null) {
             return isDots(name) ? ENOENT : absent(x, dir);
+        }
+        if (found.ino() == dir
+                && !Modes.isDirectory(found.mode())
+                && !NodeId.isFirst(x.request().nodeId())) {
+            session.vfs.forget(dir, 1);
+            throw new FsException(Errno.ESTALE, "a file handle of an inode that there cannot be");
         }
         if (isDots(name)) {
             return withoutName(x, found);
@@ -149,9 +152,14 @@ final class NameOperations {
      */
     private int withoutName(Exchange x, Attributes found) {
         long ino = found.ino();
-        long node = ino == x.ino() ? x.request().nodeId() : NodeId.of(ino);
+        long node = ino == x.ino() ? x.request().nodeId() : session.directories.of(ino)[0];
         if (Modes.isDirectory(found.mode())) {
-            session.directories.giveByNumber(node, 1);
+            long parent = session.directories.giveByHandle(node);
+            if (parent != 0) {
+                // The kernel has to ask for the name again, and to keep nothing of a directory with two node ids.
+                cache.dropDirectory(parent);
+                cache.dropDirectory(ino);
+            }
         }
         return session.grants.entryWithoutName(x, node, found);
     }

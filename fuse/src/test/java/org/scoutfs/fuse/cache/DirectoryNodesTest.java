@@ -31,7 +31,7 @@ class DirectoryNodesTest {
         assertThat(nodes.find(DIR, OTHER, B)).isFalse();
         assertThat(NodeId.ino(second)).isEqualTo(DIR);
         assertThat(nodes.of(DIR)).containsExactlyInAnyOrder(first, second);
-        assertThat(nodes.has(second)).isTrue();
+
         assertThat(nodes.give(DIR, ROOT, A)).isEqualTo(first);
     }
 
@@ -48,7 +48,7 @@ class DirectoryNodesTest {
         assertThat(nodes.give(DIR, ROOT, A)).isEqualTo(first);
         nodes.forget(first, 1);
         nodes.forget(second, 2);
-        assertThat(nodes.has(second)).isFalse();
+
         assertThat(nodes.of(DIR)).containsExactly(first);
         assertThat(nodes.give(DIR, OTHER, B)).isEqualTo(first);
     }

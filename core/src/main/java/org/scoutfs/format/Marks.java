@@ -18,6 +18,8 @@ public final class Marks {
 
     private static final List<String> PREFIXES = List.of(PLAIN, INDEX, TOTAL);
 
+    private static final String RECORDS = "scoutfs.hide.archive";
+
     private Marks() {}
 
     public static boolean isMark(byte[] name) {
@@ -32,5 +34,11 @@ public final class Marks {
 
     public static boolean isMark(String name) {
         return PREFIXES.stream().anyMatch(name::startsWith);
+    }
+
+    /** Whether a change of an attribute leaves the ctime alone: that of a mark, or of a record of the archive. */
+    public static boolean keepsCtime(byte[] name) {
+        String text = new String(name, ISO_8859_1);
+        return isMark(text) || text.startsWith(RECORDS) || text.equals(OfflineVersion.NAME);
     }
 }

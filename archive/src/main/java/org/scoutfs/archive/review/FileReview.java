@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.rules.AgeClass;
 import org.scoutfs.archive.rules.Exclusion;
@@ -24,6 +25,9 @@ final class FileReview {
 
     /** From a record to its review, at most, while the review is current. */
     private static final long LAG_SECONDS = 60;
+
+    /** How long a file stays online that the gateway has restored. */
+    private static final long RESTORED_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final Set<FailureMark> STAGE_FAILURES =
             EnumSet.of(FailureMark.LOST, FailureMark.TOO_LARGE, FailureMark.STAGE_REFUSED);
@@ -123,10 +127,27 @@ final class FileReview {
             }
             long next = flags & ~(GatewayFlags.STAGING | GatewayFlags.STAGE_FAILED)
                     | (offline ? GatewayFlags.STAGE_FAILED : 0);
+            if (!offline) {
+                pinRestored();
+            }
             changes.add(new AttributeChange(file.ino(), FileFacts.GATEWAY_FLAGS, Long.toUnsignedString(next)));
         }
         if (taken) {
             changes.add(AttributeChange.remove(file.ino(), FLAG_TAKEN));
+        }
+    }
+
+    /**
+     * The client of the gateway comes for the file when it next polls. The pin counts towards the limit of the owner.
+     */
+    private void pinRestored() {
+        long uid = Integer.toUnsignedLong(facts.stat().uid());
+        if (file.pinnedUntil() < now + RESTORED_SECONDS) {
+            replace(
+                    facts.marks(Kind.PIN).stream()
+                            .filter(pin -> pin.low() == uid)
+                            .toList(),
+                    List.of(new IndexMark(Kind.PIN, now + RESTORED_SECONDS, uid)));
         }
     }
 

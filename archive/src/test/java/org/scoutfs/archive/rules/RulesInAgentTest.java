@@ -234,9 +234,9 @@ class RulesInAgentTest {
     void aStagedFileStaysForItsAgeAndKeepsItsCtime() throws Exception {
         run(() -> {
             long file = v.create("/f", 100);
+            Timespec ctime = v.facts(file).ctime();
             v.start(new ReleasePolicy(120, 101, 101, 0));
             v.awaitReleased(file);
-            Timespec ctime = v.facts(file).ctime();
             v.pause(100);
 
             // by a process that notes no use in the stores
@@ -356,6 +356,10 @@ class RulesInAgentTest {
             v.awaitCopies(part, TAPE, DISK);
             v.await("the end of the restore", () -> "16".equals(v.facts(object).attribute(FileFacts.GATEWAY_FLAGS)));
             assertThat(v.online(object)).isOne();
+            assertThat(v.facts(object).marks(IndexMark.Kind.PIN))
+                    .singleElement()
+                    .extracting(pin -> pin.high() - v.now())
+                    .satisfies(left -> assertThat(left).isBetween(86_000L, 86_400L));
         });
     }
 

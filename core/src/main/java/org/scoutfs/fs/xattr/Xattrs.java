@@ -238,7 +238,7 @@ public final class Xattrs implements ExtendedAttributes {
         if (!nothing) {
             inode.setWithoutCapability(false);
             changes.write(inode.ino(), changed, name, old, value, effects, zone, group);
-            if (!Marks.isMark(name)) {
+            if (!Marks.keepsCtime(name)) {
                 changed.setCtime(fs.now());
             }
             changed.setVersion(changed.version() + 1);

@@ -1,8 +1,11 @@
 package org.scoutfs.fs;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.scoutfs.format.Dirent;
 
 /**
  * One pass of a reader over a directory: which positions belong to it. Safe for all threads; its monitor is held for
@@ -57,6 +60,9 @@ final class ListingPass {
     @GuardedBy("this")
     private final TreeMap<Long, Long> moved = new TreeMap<>(Long::compareUnsigned);
 
+    @GuardedBy("this")
+    private final ListedNames names = new ListedNames();
+
     ListingPass(long end) {
         this.end = end;
         this.known = end;
@@ -70,10 +76,23 @@ final class ListingPass {
             }
         });
         moved.clear();
+        names.forgetFrom(position);
         finished = false;
         ending &= Long.compareUnsigned(position, end) >= 0;
         asked = position;
         given = position;
+    }
+
+    /** Removes from the next entries those whose names the reader has had in this pass, and remembers the others. */
+    synchronized void removeRepeated(List<Dirent> entries) {
+        for (Iterator<Dirent> all = entries.iterator(); all.hasNext(); ) {
+            Dirent entry = all.next();
+            if (Long.compareUnsigned(entry.pos(), end) < 0) {
+                names.add(entry);
+            } else if (names.contains(entry)) {
+                all.remove();
+            }
+        }
     }
 
     /** The reader was given everything before this position. */

@@ -103,8 +103,9 @@ final class Readdir {
                     break;
                 }
                 long last = pass.last(first);
-                int room = MAX_ENTRIES - buffer.size();
-                position = directories.list(dir.ino(), first, last, room, group, buffer) + 1;
+                int before = buffer.size();
+                position = directories.list(dir.ino(), first, last, MAX_ENTRIES - before, group, buffer) + 1;
+                pass.removeRepeated(buffer.subList(before, buffer.size()));
             }
             if (buffer.isEmpty()) {
                 pass.finish();

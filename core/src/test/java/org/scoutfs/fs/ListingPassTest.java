@@ -266,4 +266,18 @@ class ListingPassTest {
     private static String text(byte[] name) {
         return new String(name, StandardCharsets.UTF_8);
     }
+
+    @Test
+    void aNameThatAnotherMountReplacesIsListedOnce() throws FsException {
+        OpenFile open = a.vfs.open(WHO, dir, 0);
+        // The reader is given 100 entries, and takes 50.
+        List<Met> met = new ArrayList<>(part(open, 2, 100).subList(0, 50));
+        for (String replaced : List.of("f10", "f70", "f300")) {
+            create(b.vfs, "new");
+            move(b.vfs, "new", replaced);
+        }
+        met.addAll(part(open, met.getLast().next, 1000));
+        assertThat(met).extracting(Met::name).doesNotHaveDuplicates().hasSize(NAMES);
+        a.vfs.release(open);
+    }
 }

@@ -20,6 +20,7 @@ import org.scoutfs.filelock.LockRequest.Outcome;
 import org.scoutfs.filelock.LockedFile.Held;
 import org.scoutfs.format.wire.FileLockNotice;
 import org.scoutfs.format.wire.FileLockNotice.Kind;
+import org.scoutfs.format.wire.RangeLock;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostTimer;
 
@@ -214,6 +215,12 @@ final class FileLockTable {
             }
         } else if (obstacle != null && closesCircle(request, obstacle.lock.owner())) {
             deadlock(file, request);
+        } else if (!alone && leader.isBehind(limit.getAsLong())) {
+            finish(
+                    file,
+                    request,
+                    new Outcome(
+                            null, new FsException(Errno.ENOLCK, "the leader does not take the notices of this mount")));
         } else if (!alone && leader.isOpen()) {
             request.ticket = ++lastTicket;
             file.reported = true;
@@ -318,7 +325,25 @@ final class FileLockTable {
                 file.reported ? Kind.ANSWER : Kind.UNUSED,
                 file.ino,
                 probe.notice().number(),
-                obstacle == null ? null : obstacle.lock));
+                obstacle == null ? null : asSeenByLeader(obstacle.lock)));
+    }
+
+    /**
+     * The leader finds deadlocks, but knows nothing of waits for files that only this mount uses. So a lock is reported
+     * as that of the owner for whom its holder waits in such a way, also by way of others.
+     */
+    private RangeLock asSeenByLeader(RangeLock held) {
+        long owner = held.owner();
+        for (Set<Long> seen = new HashSet<>(); !held.flock() && seen.add(owner); ) {
+            List<LockRequest> waits = requestsOf.getOrDefault(owner, List.of()).stream()
+                    .filter(request -> request.waits() && !request.lock.flock())
+                    .toList();
+            if (!waits.isEmpty() && waits.stream().allMatch(request -> request.ticket == 0)) {
+                Held obstacle = file(waits.getFirst().ino).obstacle(waits.getFirst().lock);
+                owner = obstacle == null ? owner : obstacle.lock.owner();
+            }
+        }
+        return held.withOwner(owner);
     }
 
     /** An unused file stays for the next lock, which then needs no message. */

@@ -77,6 +77,11 @@ final class LeaderSession {
         return queue != null;
     }
 
+    /** As {@link NoticeQueue#isFull}. */
+    boolean isBehind(long limit) {
+        return queue != null && queue.isFull(limit);
+    }
+
     boolean isCurrent(FileLockBatch batch) {
         return queue != null && queue.matches(batch);
     }

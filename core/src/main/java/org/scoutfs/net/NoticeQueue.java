@@ -3,7 +3,9 @@ package org.scoutfs.net;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.FileLockBatch;
@@ -21,6 +23,9 @@ public final class NoticeQueue {
         void send(byte[] payload, Runnable answered) throws FsException;
     }
 
+    /** So many more notices than max_file_locks may wait. */
+    public static final int SPARE_NOTICES = 1 << 16;
+
     private final long session;
     private final long term;
     private final Sender sender;
@@ -28,6 +33,10 @@ public final class NoticeQueue {
 
     @GuardedBy("lock")
     private final ArrayDeque<FileLockNotice> notices = new ArrayDeque<>();
+
+    /** The files whose last notice in the queue is RELEASED. A second one would say nothing new. */
+    @GuardedBy("lock")
+    private final Set<Long> released = new HashSet<>();
 
     @GuardedBy("lock")
     private boolean inFlight;
@@ -51,7 +60,27 @@ public final class NoticeQueue {
     public void add(FileLockNotice notice) {
         lock.lock();
         try {
+            if (notice.kind() != FileLockNotice.Kind.RELEASED) {
+                released.remove(notice.ino());
+            } else if (!released.add(notice.ino())) {
+                return;
+            }
             notices.add(notice);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Whether the peer has stopped taking notices. No notice is dropped: a mount then makes no further request, and a
+     * leader has the mount fenced.
+     *
+     * @param limit mount option max_file_locks, which bounds the notices of a peer that answers
+     */
+    public boolean isFull(long limit) {
+        lock.lock();
+        try {
+            return notices.size() - SPARE_NOTICES >= limit;
         } finally {
             lock.unlock();
         }
@@ -66,11 +95,13 @@ public final class NoticeQueue {
             List<FileLockNotice> batch = new ArrayList<>();
             while (!notices.isEmpty() && batch.size() < FileLockBatch.MAX_NOTICES) {
                 batch.add(notices.remove());
+                released.remove(batch.getLast().ino());
             }
             sender.send(new FileLockBatch(session, term, batch).toBytes(), this::answered);
             inFlight = true;
         } catch (FsException peerIsGone) {
             notices.clear();
+            released.clear();
         } finally {
             lock.unlock();
         }

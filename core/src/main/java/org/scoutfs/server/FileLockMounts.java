@@ -85,6 +85,17 @@ final class FileLockMounts {
         return List.copyOf(unreported);
     }
 
+    /** The queues that are {@linkplain NoticeQueue#isFull full}, by their mounts. */
+    Map<Long, NoticeQueue> fullQueues(long limit) {
+        Map<Long, NoticeQueue> full = new LinkedHashMap<>();
+        members.forEach((rid, member) -> {
+            if (member.queue != null && member.queue.isFull(limit)) {
+                full.put(rid, member.queue);
+            }
+        });
+        return full;
+    }
+
     boolean allReported() {
         return unreported.isEmpty();
     }

@@ -371,6 +371,9 @@ final class FileLockServer {
                     demands.add(new Demand(rid, mounts, () -> "its list of locked files"));
                 }
             }
+            mounts.fullQueues(limit.getAsLong())
+                    .forEach((rid, queue) ->
+                            demands.add(new Demand(rid, queue, () -> "its answers to notices of file locks")));
             for (SharedFile file : wanted) {
                 Round round = file.round;
                 if (round != null) {

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -421,5 +423,24 @@ class FileLocksTest {
 
     private static String conflict(Cluster.Node node) {
         return node.get().counters().troubles().now().getOrDefault(Trouble.FILE_LOCK_CONFLICT, "");
+    }
+
+    /** The leader is not asked for the file that only one mount uses. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aCircleOfThreeOnTwoMountsIsADeadlockWhoeverWaitsLast(int last) throws Exception {
+        mount("");
+        List<Cluster.Node> hosts = List.of(a, a, b);
+        for (int i = 0; i < 3; i++) {
+            await(hosts.get(i), INO + i, exclusive(i + 1, 0, 0));
+        }
+        List<Waiter> waiters = new ArrayList<>();
+        for (int turn = 1; turn <= 3; turn++) {
+            assertThat(waiters).extracting(Waiter::state).doesNotContain("EDEADLK");
+            int i = (last + turn) % 3;
+            waiters.add(await(hosts.get(i), INO + (i + 1) % 3, exclusive(i + 1, 0, 0)));
+        }
+        pass(11_000);
+        assertThat(waiters).extracting(Waiter::state).containsExactlyInAnyOrder(WAITS, WAITS, "EDEADLK");
     }
 }

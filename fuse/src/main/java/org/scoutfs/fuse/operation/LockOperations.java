@@ -58,6 +58,10 @@ final class LockOperations {
         }
         if (r.opcode() == Opcode.SETLKW) {
             locks.lock(x.ino(), lock(r), locker(r));
+            if (x.hasWaited() && x.caller().locksClosedDescriptor()) {
+                // The FLUSH of that close came too early. The kernel makes the call fail, but sends no other.
+                locks.closed(x.ino(), r.int64(LockIn.OWNER), r.int64(LockIn.FH));
+            }
         } else if (!guard.tryLock(x.ino(), lock(r), locker(r))) {
             return -Errno.EAGAIN.number();
         }

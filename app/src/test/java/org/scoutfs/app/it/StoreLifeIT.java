@@ -131,6 +131,16 @@ class StoreLifeIT {
         withInput("printf '%s\\0' \"$PWD/limited 2\"", "stage", "--store", "old", "-0", "-");
         assertThat(state("limited 2")).doesNotContainEntry("state", "offline");
         assertThat(state("limited-1")).containsEntry("state", "offline");
+
+        write("limited-open");
+        succeed("run", "--once");
+        succeed("release", "--store", "old", file("limited-open"));
+        try (var _ = Files.newInputStream(root.resolve("limited-open"))) {
+            Files.delete(root.resolve("limited-open"));
+            assertThat(succeed("verify", "--store", "second", "--all"))
+                    .as("a released file that is deleted and still open, as by an NFS server")
+                    .contains("damaged or missing 0");
+        }
     }
 
     @Test

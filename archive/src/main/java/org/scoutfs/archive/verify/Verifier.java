@@ -55,8 +55,8 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Reads back from one store what the records of files name, its catalog, and the copies that only earlier states of it
- * name, and compares checksums. Records of earlier releases get their SHA-256, which changes the ctime of their files
- * once. Copies on tape are only compared with the indexes. One thread.
+ * name, and compares checksums. Records of earlier releases get their SHA-256. Copies on tape are only compared with
+ * the indexes. One thread.
  */
 public final class Verifier {
     /** About a pack of small files. */
@@ -489,6 +489,9 @@ public final class Verifier {
                 excluded++;
                 return;
             }
+            if (!recorded && isNameless(ino)) {
+                return;
+            }
             // The agents have yet to give a new store the released files, and give a retiring one no more.
             boolean copiesNow = repairer != null && !needsDrives;
             if (!recorded && !copiesNow && stores.settings().store(store.id()) != null && isElsewhere(ino)) {
@@ -535,6 +538,14 @@ public final class Verifier {
         if (noted.contains(ino)) {
             tryToWrite(() -> DamagedCopies.clear(volume, store, ino));
         }
+    }
+
+    /** A program of this host, such as an NFS server, still has a removed file open. No new store gets a copy of it. */
+    private boolean isNameless(long ino) throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        return indexes != null
+                && indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)
+                        .isEmpty();
     }
 
     /** Whether a store that the volume still uses has the contents of a released file. */

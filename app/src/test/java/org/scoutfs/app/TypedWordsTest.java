@@ -3,6 +3,7 @@ package org.scoutfs.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ class TypedWordsTest {
             "\udce9",
             "\u0661");
 
+    /** How often the field of an argument was met. */
+    private static final Map<String, Integer> TURNS = new HashMap<>();
+
     private static boolean isName(ArgSpec argument) {
         return !RIGHT.containsKey(argument.paramLabel()) || NAMES.contains(argument.paramLabel());
     }
@@ -136,7 +140,9 @@ class TypedWordsTest {
         if (NOT_RUN.contains(command.name())) {
             return;
         }
-        for (String value : WRONG) {
+        // Most arguments come from a mixin that many commands have. Only the first of them gets all values.
+        int turn = TURNS.merge(String.valueOf(argument.userObject()), 1, Integer::sum);
+        for (String value : turn == 1 ? WRONG : List.of(WRONG.get(turn % WRONG.size()), "")) {
             if (value.equals("-") && command.findOption("--null") != null && argument.isPositional()) {
                 // an empty list of paths, which is no mistake
                 continue;

@@ -35,9 +35,11 @@ class SmallFilesIT {
             }
             succeeds(volume, "init", "--packed");
             long before = opens(volume);
-            assertThat(succeeds(volume, "run", "--once", "--catalog-interval", "0"))
-                    .contains("archived " + FILES + " files");
-            assertThat(opens(volume) - before).isLessThan(FILES / 10);
+            String said = succeeds(volume, "run", "--once", "--catalog-interval", "0");
+            assertThat(said).contains("archived " + FILES + " files");
+            assertThat(opens(volume) - before)
+                    .as("%s%s", said, Files.readString(volume.log()))
+                    .isLessThan(FILES / 10);
             assertThat(succeeds(volume, "verify", "--all"))
                     .contains("damaged or missing 0; not archived at their present version 0");
             assertThat(succeeds(volume, "verify", volume.mountPoint().toString()))

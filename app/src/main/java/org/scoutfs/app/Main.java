@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.util.Arrays;
+import org.scoutfs.app.remote.CommandLines;
 import org.scoutfs.cli.command.BuildVersion;
 import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.cli.command.Failures;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
         synopsisHeading = "usage: ",
         customSynopsis = "scoutfs <command> [<args>]",
         commandListHeading = "")
-public final class Main implements Runnable {
+public final class Main implements Runnable, CommandLines {
     private static final int BUFFER_BYTES = 64 << 10;
 
     @Spec
@@ -66,6 +67,11 @@ public final class Main implements Runnable {
     public static CommandLine commandLineFor(String... args) {
         CommandTable command = args.length == 0 ? null : CommandTable.of(args[0]);
         return command == null || command.needsAll() ? commandLine() : build(command);
+    }
+
+    @Override
+    public CommandLine parserFor(String... words) {
+        return commandLineFor(words);
     }
 
     private static CommandLine build(CommandTable... commands) {

@@ -52,7 +52,7 @@ class AppFloorsTest {
             "archive.tape.repack",
             "archive.tape.agent",
             "archive archive.tape",
-            "app.bulk app.facts app.requests app.quota",
+            "app.bulk app.facts app.remote app.requests app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.tape",
             "app");

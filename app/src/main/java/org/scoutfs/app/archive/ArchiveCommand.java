@@ -1,5 +1,6 @@
 package org.scoutfs.app.archive;
 
+import org.scoutfs.app.remote.RequestsCommand;
 import org.scoutfs.app.requests.StateCommand;
 import org.scoutfs.app.requests.SumsCommand;
 import org.scoutfs.app.requests.UnpinCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
             LsCommand.class,
             DeletedCommand.class,
             UndeleteCommand.class,
+            RequestsCommand.class,
             RestoreCommand.class,
             AdoptCommand.class,
             PruneCommand.class
@@ -58,6 +60,6 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "name what to do: store, settings, init, run, status, verify, release, stage, state, sums, pin, unpin,"
-                        + " rules, explain, log, ls, deleted, undelete, restore, adopt, prune");
+                        + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
     }
 }

@@ -1,0 +1,116 @@
+package org.scoutfs.app.remote;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.command.EmptyWords;
+import org.scoutfs.cli.ioctl.FileCalls;
+import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.OpenFlags;
+import picocli.CommandLine;
+
+/**
+ * Answers one request, in a process of its owner. So the kernel checks each step, and a link or a name that somebody
+ * swaps in leads only where the owner may go.
+ */
+final class RequestFile {
+    static final int MAX_BYTES = 1 << 20;
+
+    /** A copy that keeps times, or a restore, gives a file that is older than its arrival. */
+    private static final long MAX_AGE_SECONDS = 600;
+
+    private static final int WRITABLE_BY_OTHERS = 0022;
+
+    /** Notepad appends .txt. */
+    private static final Pattern NAME = Pattern.compile("(?is)(.+)\\.request(?:\\.txt)?");
+
+    private RequestFile() {}
+
+    /** Returns the name without its ending; null if it is not that of a request. */
+    static @Nullable String stem(String name) {
+        Matcher matcher = NAME.matcher(name);
+        return matcher.matches() ? matcher.group(1) : null;
+    }
+
+    static int ownUid() throws IOException {
+        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+    }
+
+    /** @param early the request was there before the service started */
+    static void answer(Path folder, Path name, boolean early, CommandLines commands) throws FsException, IOException {
+        Path request = folder.resolve(name);
+        String stem = stem(NameText.of(name));
+        String refusal;
+        byte[] text;
+        try (IoctlFile file = IoctlFile.open(
+                NameText.of(request), OpenFlags.O_RDONLY | OpenFlags.O_NOFOLLOW | OpenFlags.O_NONBLOCK)) {
+            FileCalls.Stat stat = FileCalls.stat(file);
+            if (stem == null || !stat.isRegular() || stat.uid() != ownUid()) {
+                throw new FsException(Errno.EINVAL, "it is no request of this user");
+            }
+            Path opened = file.inProc().toPath();
+            refusal = refusal(stat, (Integer) Files.getAttribute(opened, "unix:nlink"), early);
+            try (InputStream bytes = Files.newInputStream(opened)) {
+                text = bytes.readNBytes(refusal.isEmpty() ? MAX_BYTES : 0);
+            }
+        }
+        try (AnswerFile answer = new AnswerFile(folder, stem)) {
+            // Of the services of several hosts, the one that removes the request answers it.
+            if (!Files.deleteIfExists(request)) {
+                answer.discard();
+            } else if (!refusal.isEmpty()) {
+                answer.line("Nothing was done: " + refusal + ".");
+            } else {
+                run(PastedText.decode(text), folder.resolve("..").toRealPath(), answer, commands);
+            }
+        }
+    }
+
+    /** Returns why a request does nothing; empty if it is good. */
+    private static String refusal(FileCalls.Stat file, int links, boolean early) {
+        if (links != 1) {
+            return "the request had a second name";
+        }
+        if ((file.mode() & WRITABLE_BY_OTHERS) != 0) {
+            return "other users could change the request. Save it so that only you may write it";
+        }
+        if (early) {
+            return "the request was there before the service started. Save it again";
+        }
+        if (Math.abs(file.ctime().seconds() - file.mtime().seconds()) > MAX_AGE_SECONDS) {
+            return "the request was written more than ten minutes before it arrived, so it may come from a copy or a"
+                    + " restore. Open it and save it again";
+        }
+        return file.size() > MAX_BYTES
+                ? "the request has more than 1 MiB. Name directories, or make several requests"
+                : "";
+    }
+
+    private static void run(String text, Path top, AnswerFile answer, CommandLines commands) {
+        List<RequestLines.Call> calls;
+        try {
+            calls = RequestLines.parse(text, top);
+        } catch (FsException e) {
+            answer.line("Nothing was done: " + e.getMessage() + ".");
+            return;
+        }
+        int failed = 0;
+        for (RequestLines.Call call : calls) {
+            answer.line("> " + call.shown());
+            CommandLine parser = commands.parserFor(call.words());
+            parser.setOut(answer.writer()).setErr(answer.writer());
+            failed += EmptyWords.execute(parser, call.words()) == 0 ? 0 : 1;
+            answer.line("");
+        }
+        answer.line(failed == 0 ? "Done." : "Not everything was done: see above.");
+    }
+}

@@ -1,0 +1,181 @@
+package org.scoutfs.app.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.CommandJvm;
+
+/** Request files of several users, who also play tricks on each other. */
+@Tag("slow")
+class RequestFilesIT {
+    private static final int PORT = 24781;
+    private static final long SECONDS = 120;
+    private static final int ALICE = 4001;
+    private static final int BOB = 4002;
+
+    @TempDir
+    private static Path dir;
+
+    private static TestVolume volume;
+    private static Path folder;
+    private static ArchiveAgent agent;
+    private static Process service;
+
+    @BeforeAll
+    static void serve() throws Exception {
+        Programs.require("mount", "umount", "truncate", "setpriv", "getent");
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+        volume = TestVolume.create(dir, PORT);
+        volume.mount("");
+        folder = volume.mountPoint().resolve("requests");
+        agent = new ArchiveAgent(volume.mountPoint(), dir);
+        as(0, "mkdir -m 1777 requests home; mkdir -m 777 open; echo secret > private; chmod 600 private");
+        as(
+                ALICE,
+                "mkdir -m 700 home/alice; cd home/alice; echo a > cold; echo b > gone; echo c > kept; echo d >"
+                        + " ../public");
+        as(4010, "echo 'state home/public' > requests/early.request");
+        agent.succeed(SECONDS, "run", "--once");
+        agent.start();
+        Path log = dir.resolve("service.log");
+        service = new ProcessBuilder(CommandJvm.command("archive", "requests", folder.toString()))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> Files.readString(log).contains("serving"));
+    }
+
+    @AfterAll
+    static void unmount() throws Exception {
+        try (TestVolume mounted = volume;
+                ArchiveAgent running = agent) {
+            if (service != null) {
+                service.destroy();
+                assertThat(service.waitFor()).isZero();
+                running.stop();
+                mounted.unmount();
+            }
+        }
+    }
+
+    /** Runs a script at the top of the mount. */
+    private static String as(int uid, String script) throws Exception {
+        return Programs.succeed(
+                SECONDS,
+                List.of(
+                        "setpriv",
+                        "--reuid=" + uid,
+                        "--regid=" + uid,
+                        "--clear-groups",
+                        "sh",
+                        "-ec",
+                        "umask 022; cd '%s'; %s".formatted(volume.mountPoint(), script)));
+    }
+
+    private static String answer(String name, int uid) throws Exception {
+        Path answer = folder.resolve(name + ".answer.txt");
+        await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> Files.isRegularFile(answer, LinkOption.NOFOLLOW_LINKS));
+        assertThat(Files.readAttributes(answer, "unix:uid,mode")).isEqualTo(Map.of("uid", uid, "mode", 0100600));
+        String text = Files.readString(answer);
+        Files.delete(answer);
+        return text;
+    }
+
+    private static String ask(int uid, String lines) throws Exception {
+        as(uid, "printf '%s' > requests/u%d.request".formatted(lines, uid));
+        return answer("u" + uid, uid);
+    }
+
+    @Test
+    void aUserReleasesPinsAndUndeletes() throws Exception {
+        as(
+                ALICE,
+                "rm home/alice/gone; printf 'Release \"Z:\\\\home\\\\alice\\\\cold\"\\r"
+                        + "\\n"
+                        + "' | iconv -t UTF-16 > requests/A.Request.txt");
+        assertThat(answer("A", ALICE)).contains("> release home/alice/cold").endsWith("Done.\n");
+        assertThat(folder.resolve("A.Request.txt")).doesNotExist();
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(
+                        () -> assertThat(ask(ALICE, "state home/alice/cold")).contains("offline"));
+
+        assertThat(ask(ALICE, "pin 1d home/alice/cold\\ndeleted home/alice\\nundelete home/alice/gone"))
+                .contains("1 file pinned", "archived      home/alice/gone")
+                .endsWith("Done.\n");
+        assertThat(as(ALICE, "cat home/alice/gone home/alice/cold")).isEqualTo("b\na\n");
+    }
+
+    @Test
+    void anotherUserLearnsAndChangesNothing() throws Exception {
+        as(BOB, "ln -s alice/kept home/link; ln -s alice home/directory");
+        String answer = ask(
+                BOB,
+                "state home/alice\\nrelease home/link\\nstage home/directory/kept\\ndeleted home/alice\\n"
+                        + "undelete home/alice/gone\\nrelease home/public");
+        assertThat(answer).doesNotContain("cold", "1 file").endsWith("Not everything was done: see above.\n");
+        assertThat(answer.split("\n\n")).hasSize(7);
+        assertThat(ask(4003, "state home/public")).contains("archived");
+    }
+
+    @Test
+    void linksLeadNeitherTheServiceNorAnotherUser() throws Exception {
+        as(0, "echo 'release home/public' > requests/root.request");
+        as(
+                4004,
+                "echo 'release home/public' > open/linked; chmod 600 open/linked; ln open/linked"
+                        + " requests/hard.request");
+        as(
+                BOB,
+                "cd requests; ln -s ../private soft.request; mkfifo pipe.request; ln -s ../open/stolen"
+                        + " u4005.answer.txt");
+        as(4005, "echo 'state home/public' > requests/u4005.request");
+
+        assertThat(answer("hard", 4004)).contains("Nothing was done: the request had a second name");
+        assertThat(answer("u4005.2", 4005)).contains("archived");
+        assertThat(volume.mountPoint().resolve("open/stolen")).doesNotExist();
+        assertThat(as(0, "cd requests; echo root.* soft.* pipe.*"))
+                .isEqualTo("root.request soft.request pipe.request\n");
+    }
+
+    /** The service has seen a request of a user, and another one puts something else there before it is opened. */
+    @Test
+    void aSwappedRequestIsNotRead() throws Exception {
+        as(BOB, "echo 'release home/public' > open/own.request; ln -s ../home/alice/kept open/link.request");
+        for (String name : List.of("own.request", "link.request")) {
+            List<String> command =
+                    new ArrayList<>(List.of("setpriv", "--reuid=" + ALICE, "--regid=" + ALICE, "--clear-groups"));
+            command.addAll(CommandJvm.command("archive", "requests", "--answer", name, volume.mountPoint() + "/open"));
+            assertThat(Programs.run(SECONDS, command).exitCode()).isOne();
+        }
+        assertThat(as(0, "echo open/own.* open/link.*")).isEqualTo("open/own.request open/link.request\n");
+    }
+
+    @Test
+    void aRequestFromACopyOrOfOthersDoesNothing() throws Exception {
+        as(
+                4006,
+                "echo 'state home' > open/old.request; touch -d yesterday open/old.request; cp -a open/old.request"
+                        + " requests");
+        as(4007, "umask 0; echo 'state home' > requests/open.request");
+        as(4008, "head -c 1048577 /dev/zero > open/large; mv open/large requests/large.request");
+
+        assertThat(answer("old", 4006)).startsWith("Nothing was done: the request was written more than ten minutes");
+        assertThat(answer("open", 4007)).startsWith("Nothing was done: other users could change");
+        assertThat(answer("large", 4008)).startsWith("Nothing was done: the request has more than 1 MiB");
+        assertThat(answer("early", 4010)).startsWith("Nothing was done: the request was there before");
+    }
+}

@@ -41,11 +41,11 @@ class Host:
     def sync(self) -> None:
         run("sync", self.path)
 
-    def start_agent(self) -> None:
+    def start_agent(self, *options: str) -> None:
         with self.agent_log.open("ab") as log:
             before = log.tell()
             named = ["unshare", "--uts", "sh", "-c", 'echo "$0" > /proc/sys/kernel/hostname && exec "$@"', self.name] if self.own_names and self.slot else []
-            self.agent = subprocess.Popen([*named, SCOUTFS, "archive", "run", "-p", self.path, "--catalog-interval=10s"],
+            self.agent = subprocess.Popen([*named, SCOUTFS, "archive", "run", "-p", self.path, "--catalog-interval=10s", *options],
                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         until(lambda: (b"] staging for " if named else b"] archiving ") in self.agent_log.read_bytes()[before:], f"the start of the agent of {self.name}")
 

@@ -7,25 +7,22 @@ REHEARSAL_TIMEOUT has the seconds after which a program counts as hung, default 
 """
 import argparse
 import collections
-import contextlib
 import functools
-import os
 import random
 import re
-import shutil
-import subprocess
 import sys
-import tempfile
 import threading
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from commands import SCOUTFS, failed, findings, run, say, spawn, together
+from commands import SCOUTFS, findings, run, say, spawn, together
 from faults import KINDS, Faults
 from hosts import Host, Volume
 from levels import Levels
 from model import Model
+from private import rehearse_privately
+from remote import NfsUser, SambaUser
 from stores import Stores, add_tape
 from upkeep import Upkeep
 from users import MIB, User, expect_names, read_with_cat
@@ -35,18 +32,17 @@ LEVEL_SECONDS = 1800
 ALARMING = re.compile(r"defect|fence request|OutOfMemoryError|AssertionError|^Exception in thread")
 
 
-def parse() -> argparse.Namespace:
+def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="conformance/rehearsal/run.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=300, help="how long the users work, or until each fault has come once; default 300")
-    parser.add_argument("--seed", type=int, default=random.getrandbits(32), help="decides contents, steps and faults, but not how they interleave")
     parser.add_argument("--pace", type=float, default=12, metavar="MIB", help="all users together move at most so much in a second; default 12")
     parser.add_argument("--users", type=int, default=2, choices=(1, 2), help="on each host; default 2")
     parser.add_argument("--device", type=int, default=128, metavar="MIB", help="size of the data device; the files take three times as much; default 128")
     parser.add_argument("--faults", nargs="*", choices=KINDS, default=list(KINDS), metavar="KIND", help="default: all of " + ", ".join(KINDS))
     parser.add_argument("--tape", action="store_true", help="add a third store in a simulated library of the first host, which then archives alone")
+    parser.add_argument("--remote", action="store_true", help="add a user behind NFS-Ganesha on the first host, and one behind Samba on the second")
     parser.add_argument("-o", default="", help="more mount options")
-    parser.add_argument("--inside", help=argparse.SUPPRESS)
-    return parser.parse_args()
+    return parser
 
 
 def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: Model) -> None:
@@ -55,6 +51,10 @@ def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: 
 
     stop = threading.Event()
     users = [User(name, host, model, chance(name), options.device * MIB) for host in hosts for name in (f"{host.name}-user{i}" for i in range(options.users))]
+    remote: list[NfsUser | SambaUser] = []
+    if options.remote:
+        remote = [NfsUser(hosts[0], model, chance("nfs"), options.device * MIB), SambaUser(hosts[1], model, chance("samba"), options.device * MIB)]
+    users += remote
     upkeep, levels = Upkeep(hosts, stores, users), Levels(hosts, users)
     pause_seconds = min(45, options.seconds / 3)
     judges_levels = options.seconds >= LEVEL_SECONDS
@@ -69,6 +69,8 @@ def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: 
     hosts[0].archive("settings", "--keep=0")
     for thread in threads:
         thread.join()
+    for user in remote:
+        user.server.stop()
     steps: collections.Counter[str] = sum((user.steps for user in users), collections.Counter())
     waits = sum(levels.space_waits.values())
     say(f"the users have moved {sum(moved for user in users for _, moved, _ in user.work) // MIB} MiB, and writes have waited for space {waits} times")
@@ -132,45 +134,8 @@ def rehearse(options: argparse.Namespace) -> None:
         findings.extend(f"{log}: {line}" for line in log.read_text(errors="replace").splitlines() if ALARMING.search(line))
 
 
-def keep_evidence() -> None:
-    """Notes what is lost with the namespaces: the state of mounts and processes."""
-    script = """ps -eo pid,stat,etimes,times,wchan:24,args | sed 's/ -XX.* org.scoutfs/ /' | cut -c 1-250; cat /proc/loadavg; df -m host? directory?
-                cp -r /run/scoutfs run &
-                timeout -s KILL 10 "$0" status & timeout -s KILL 10 "$0" archive status -p host0; wait"""
-    with open("state.log", "wb") as log, contextlib.suppress(subprocess.TimeoutExpired):
-        subprocess.Popen(["sh", "-c", script, SCOUTFS], stdout=log, stderr=log).wait(15)
+def programs(options: argparse.Namespace) -> list[str]:
+    return ["minio", "mkfs.ext4", "rsync", *["ganesha.nfsd", "smbd", "smbclient"] * options.remote]
 
 
-def inside(options: argparse.Namespace) -> None:
-    os.chdir(options.inside)
-    run("ip", "link", "set", "lo", "up")
-    run("mount", "-t", "tmpfs", "tmpfs", "/run")
-    site = spawn("site", lambda: rehearse(options))
-    while site.is_alive() and not failed.wait(0.1):
-        pass
-    if findings:
-        print("\n".join("FINDING " + finding for finding in findings), flush=True)
-        keep_evidence()
-    sys.stdout.flush()
-    # Other threads may wait for ever after a finding.
-    os._exit(1 if findings else 0)
-
-
-def main() -> None:
-    options = parse()
-    if options.inside:
-        inside(options)
-    missing = [program for program in ("minio", "mkfs.ext4", "rsync", "ip") if not shutil.which(program)]
-    if os.geteuid() or missing:
-        sys.exit(f"the rehearsal needs {', '.join(missing)} on the PATH" if missing else "the rehearsal needs root: it mounts file systems")
-    print("seed", options.seed, flush=True)
-    top = tempfile.mkdtemp(prefix="rehearsal.", dir=os.environ.get("TMPDIR", "/var/tmp"))
-    # All processes and mounts end with this one. The shell is the first process in there, and reaps the daemons that have ended.
-    private = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", '"$@"; exit $?', "sh"]
-    if subprocess.run([*private, sys.executable, __file__, *sys.argv[1:], f"--seed={options.seed}", f"--inside={top}"], check=False).returncode:
-        sys.exit(f"the logs, devices and stores are in {top}; journal.log there has all commands")
-    shutil.rmtree(top)
-    print("rehearsal without a finding")
-
-
-main()
+rehearse_privately(parser(), programs, rehearse)

@@ -18,7 +18,7 @@ class ManualIT {
     @Test
     void administratorsCanDoWhatTheManualSays() throws Exception {
         // NFS comes last: its packages bring a unit that fails in containers at the next boot.
-        run("cluster", "running", "quotas", "copying", "check", "archive", "backup", "sharing");
+        run("cluster", "running", "quotas", "copying", "check", "archive", "backup", "requests", "samba", "sharing");
     }
 
     /** Runs pages in this order, on one set of hosts. */

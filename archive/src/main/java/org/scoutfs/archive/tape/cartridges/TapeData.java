@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.Place;
 
 /**
  * The control data of one tape store. Only the process that has the drives changes it; others call {@link #forget} to
@@ -154,6 +156,24 @@ public final class TapeData {
                 .filter(index -> index.labelling() == cartridge.label().labelling())
                 .mapToInt(Address::fileNumber)
                 .reduce(cartridge.last().fileNumber(), Math::max);
+    }
+
+    /**
+     * Returns the last archive of a cartridge up to which the store has all indexes. That is before the last one of its
+     * record if the warm place went back under an agent, which then wrote the record once more.
+     */
+    public Place lastIndexed(CartridgeRecord record) throws IOException {
+        Label label = record.label();
+        BitSet files = new BitSet();
+        indexed(label.barcode()).stream()
+                .filter(index -> index.labelling() == label.labelling())
+                .forEach(index -> files.set(index.fileNumber()));
+        int last = files.nextClearBit(1) - 1;
+        if (last >= record.last().fileNumber()) {
+            return record.last();
+        }
+        Archive archive = last == 0 ? null : archive(label, last);
+        return archive == null ? CartridgeRecord.of(label).last() : archive.place();
     }
 
     private List<Address> indexed(String barcode) throws IOException {

@@ -18,8 +18,8 @@ public final class UnseenCartridge {
     private UnseenCartridge() {}
 
     /**
-     * A record of another labelling is replaced. Of a cartridge that is known, only what follows its last archive is
-     * read.
+     * A record of another labelling is replaced. Of a cartridge that is known, only what follows the archives that the
+     * store has is read.
      *
      * @param closed whether it is to take no more archives, unless it is empty
      */
@@ -38,7 +38,7 @@ public final class UnseenCartridge {
             before = CartridgeRecord.of(label).atLeast(State.UNSEEN);
             data.cartridges().put(before);
         }
-        new CartridgeScan(turns, before.last(), _ -> {}, progress).run();
+        new CartridgeScan(turns, data.lastIndexed(before), _ -> {}, progress).run();
         data.cartridges()
                 .change(
                         label,

@@ -296,4 +296,27 @@ class TapeAccidentsTest {
                     .endsWith("B0 is labelled\nok");
         });
     }
+
+    /** The warm place went back under an agent, whose last write then arrived: seed 922 of the simulation. */
+    @Test
+    void aRebuildReadsArchivesThatOnlyTheRecordOfTheirCartridgeKnows() throws Exception {
+        run(1, 1, () -> {
+            long old = archived("old");
+            int known = jobs.record("A0").last().fileNumber();
+            long later = archived("later");
+            site.release(List.of(old, later));
+            try (Stream<Path> indexes = Files.list(site.places.getFirst().resolve("tape/archives/A0"))) {
+                for (Path index : indexes.toList()) {
+                    if (Integer.parseInt(index.getFileName().toString().split("-")[1]) > known) {
+                        Files.delete(index);
+                    }
+                }
+            }
+
+            assertThat(jobs.job(RebuildJob.KIND, "--all")).endsWith("ok");
+
+            site.start(0);
+            site.assertRight(List.of(old, later));
+        });
+    }
 }

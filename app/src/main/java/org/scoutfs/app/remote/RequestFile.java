@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +29,11 @@ final class RequestFile {
     /** A copy that keeps times, or a restore, gives a file that is older than its arrival. */
     private static final long MAX_AGE_SECONDS = 600;
 
+    /**
+     * A last line without an end may be cut off, and then name a directory in place of a file. Notepad leaves one, too.
+     */
+    private static final Duration OPEN_LINE_PAUSE = Duration.ofSeconds(10);
+
     private static final int WRITABLE_BY_OTHERS = 0022;
 
     /** Notepad appends .txt. */
@@ -46,11 +52,12 @@ final class RequestFile {
     }
 
     /** @param early the request was there before the service started */
-    static void answer(Path folder, Path name, boolean early, CommandLines commands) throws FsException, IOException {
+    static void answer(Path folder, Path name, boolean early, CommandLines commands)
+            throws FsException, IOException, InterruptedException {
         Path request = folder.resolve(name);
         String stem = stem(NameText.of(name));
         String refusal;
-        byte[] text;
+        String text;
         try (IoctlFile file = IoctlFile.open(
                 NameText.of(request), OpenFlags.O_RDONLY | OpenFlags.O_NOFOLLOW | OpenFlags.O_NONBLOCK)) {
             FileCalls.Stat stat = FileCalls.stat(file);
@@ -60,17 +67,25 @@ final class RequestFile {
             Path opened = file.inProc().toPath();
             refusal = refusal(stat, (Integer) Files.getAttribute(opened, "unix:nlink"), early);
             try (InputStream bytes = Files.newInputStream(opened)) {
-                text = bytes.readNBytes(refusal.isEmpty() ? MAX_BYTES : 0);
+                text = PastedText.decode(bytes.readNBytes(refusal.isEmpty() ? MAX_BYTES : 0));
+            }
+            if (refusal.isEmpty() && !text.endsWith("\n")) {
+                Thread.sleep(OPEN_LINE_PAUSE);
+            }
+            if (!FileCalls.stat(file).equals(stat)) {
+                // The service starts it again when it has stopped changing.
+                throw new FsException(Errno.EAGAIN, "it is still being written");
             }
         }
+        // Of the services of several hosts, the one that removes the request answers it.
+        if (!Files.deleteIfExists(request)) {
+            return;
+        }
         try (AnswerFile answer = new AnswerFile(folder, stem)) {
-            // Of the services of several hosts, the one that removes the request answers it.
-            if (!Files.deleteIfExists(request)) {
-                answer.discard();
-            } else if (!refusal.isEmpty()) {
-                answer.line("Nothing was done: " + refusal + ".");
+            if (refusal.isEmpty()) {
+                run(text, folder.resolve("..").toRealPath(), answer, commands);
             } else {
-                run(PastedText.decode(text), folder.resolve("..").toRealPath(), answer, commands);
+                answer.line("Nothing was done: " + refusal + ".");
             }
         }
     }
@@ -103,6 +118,7 @@ final class RequestFile {
             answer.line("Nothing was done: " + e.getMessage() + ".");
             return;
         }
+        answer.line("If the last line does not say what was done, the request still runs, or it was stopped.\n");
         int failed = 0;
         for (RequestLines.Call call : calls) {
             answer.line("> " + call.shown());

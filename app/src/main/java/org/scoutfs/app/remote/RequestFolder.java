@@ -164,9 +164,9 @@ final class RequestFolder implements AutoCloseable {
         }
     }
 
-    /** Requests that still run get an answer that says so. */
     @Override
     public void close() {
+        running.keySet().forEach(request -> skip(request, "is stopped"));
         running.values().forEach(RequestProcess::stop);
         running.values().forEach(RequestProcess::awaitStop);
     }

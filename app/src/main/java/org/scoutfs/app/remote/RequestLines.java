@@ -98,7 +98,8 @@ final class RequestLines {
         String path = path(words[1], top);
         if (calls.isEmpty() || !calls.getLast().command.equals(command) || verb.equals("deleted")) {
             if (calls.size() == MAX_CALLS) {
-                throw wrong("is the command after " + MAX_CALLS + " others. Put lines with the same command together");
+                throw wrong("begins a further group of commands, and " + MAX_CALLS
+                        + " are allowed. Put lines with the same command together");
             }
             calls.add(new Call(command, new ArrayList<>()));
         }

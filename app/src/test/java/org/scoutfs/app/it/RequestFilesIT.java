@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
+import org.scoutfs.cli.system.ProcessText;
 
 /** Request files of several users, who also play tricks on each other. */
 @Tag("slow")
@@ -88,7 +89,9 @@ class RequestFilesIT {
 
     private static String answer(String name, int uid) throws Exception {
         Path answer = folder.resolve(name + ".answer.txt");
-        await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> Files.isRegularFile(answer, LinkOption.NOFOLLOW_LINKS));
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> Files.isRegularFile(answer, LinkOption.NOFOLLOW_LINKS)
+                        && Files.readString(answer).matches("(?s)(.*\\n)?(Done|Not)[^\\n]*\\n"));
         assertThat(Files.readAttributes(answer, "unix:uid,mode")).isEqualTo(Map.of("uid", uid, "mode", 0100600));
         String text = Files.readString(answer);
         Files.delete(answer);
@@ -96,7 +99,7 @@ class RequestFilesIT {
     }
 
     private static String ask(int uid, String lines) throws Exception {
-        as(uid, "printf '%s' > requests/u%d.request".formatted(lines, uid));
+        as(uid, "printf '%s\\n' > requests/u%d.request".formatted(lines, uid));
         return answer("u" + uid, uid);
     }
 
@@ -127,7 +130,7 @@ class RequestFilesIT {
                 "state home/alice\\nrelease home/link\\nstage home/directory/kept\\ndeleted home/alice\\n"
                         + "undelete home/alice/gone\\nrelease home/public");
         assertThat(answer).doesNotContain("cold", "1 file").endsWith("Not everything was done: see above.\n");
-        assertThat(answer.split("\n\n")).hasSize(7);
+        assertThat(answer.split("\n\n")).hasSize(8);
         assertThat(ask(4003, "state home/public")).contains("archived");
     }
 
@@ -177,5 +180,16 @@ class RequestFilesIT {
         assertThat(answer("open", 4007)).startsWith("Nothing was done: other users could change");
         assertThat(answer("large", 4008)).startsWith("Nothing was done: the request has more than 1 MiB");
         assertThat(answer("early", 4010)).startsWith("Nothing was done: the request was there before");
+    }
+
+    /** The first part of the path is that of a directory. */
+    @Test
+    void aLineThatIsCutOffWaitsForItsEnd() throws Exception {
+        as(4009, "printf 'state home' > requests/part.request");
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> service.children()
+                        .anyMatch(child -> ProcessText.commandLine(child.pid()).contains("--answer=part.request")));
+        as(4009, "echo /public >> requests/part.request");
+        assertThat(answer("part", 4009)).contains("> state home/public\n").endsWith("Done.\n");
     }
 }

@@ -62,7 +62,7 @@ final class RecallWork implements AutoCloseable {
 
     /**
      * @param targets the stores that this volume archives into, by their ids
-     * @param leads whether this agent serves the requests whoever has the locks
+     * @param leads whether this agent serves the requests although another one has the locks
      */
     RecallWork(
             Staging staging,

@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 
 /**
  * The tasks of a session for one store: {@code archive-store} archives, with {@code archive-copy} threads for the
@@ -226,13 +227,28 @@ final class StoreTasks {
     }
 
     /** Gives the lock up when no pass runs any more. It waits for the store. */
-    void close() {
+    void close() throws InterruptedException {
         passing.lock();
         try {
-            catalog.close();
-            work.close();
+            recordLastBatch();
         } finally {
-            passing.unlock();
+            try {
+                catalog.close();
+                work.close();
+            } finally {
+                passing.unlock();
+            }
+        }
+    }
+
+    /** A session that is renewed has no last pass. Without their records, the files of a batch go to tape again. */
+    private void recordLastBatch() throws InterruptedException {
+        try {
+            if (threads.isRenewed() && store.layout().needsDrives() && isWorking()) {
+                work.archiver().recordConfirmed();
+            }
+        } catch (FsException | IOException e) {
+            context.log().problem("the last batch is written again into " + store.location() + ": " + Reason.of(e));
         }
     }
 }

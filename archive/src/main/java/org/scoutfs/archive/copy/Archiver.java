@@ -256,6 +256,13 @@ public final class Archiver implements AutoCloseable {
         return at;
     }
 
+    /** Gives the files that the writer has confirmed their records, and begins nothing new. */
+    public void recordConfirmed() throws FsException, IOException, InterruptedException {
+        if (cursor != null) {
+            collect();
+        }
+    }
+
     /** Gives up what the writer has only in memory: the next pass goes on from the saved position. */
     @Override
     public void close() throws IOException {

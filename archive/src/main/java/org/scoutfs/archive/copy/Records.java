@@ -76,7 +76,7 @@ final class Records {
     /** A few records do not wait behind the copies that occupy the threads. */
     private <T> Future<T> run(boolean inParallel, Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        if (inParallel) {
+        if (inParallel && !threads.isShutdown()) {
             threads.execute(task);
         } else {
             task.run();

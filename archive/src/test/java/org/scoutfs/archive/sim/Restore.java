@@ -190,7 +190,13 @@ final class Restore {
             CatalogState other = soundState(store);
             // The names of states have nothing else by which they could be ordered.
             boolean ties = other != null && CatalogState.NEWEST_FIRST.compare(state, other) == 0;
-            if (other != null && !ties && !source.misdated.contains(state) && !store.misdated.contains(other)) {
+            // An earlier restore went back to this state, and so has ended the history of the other one.
+            boolean renewed = other != null && state.seq() == 0 && state.unixSeconds() > other.unixSeconds();
+            if (other != null
+                    && !ties
+                    && !renewed
+                    && !source.misdated.contains(state)
+                    && !store.misdated.contains(other)) {
                 TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
                 world.require(
                         chosen.moments.last() >= moments.first(),

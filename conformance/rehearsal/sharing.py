@@ -5,10 +5,12 @@ Needs root, ganesha.nfsd with its VFS back end, smbd and smbclient. Exits with 0
 """
 import argparse
 import ctypes
+import fcntl
 import os
 import random
 import re
 import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -24,6 +26,8 @@ from servers import Ganesha, Samba
 
 MIB = 1 << 20
 FILES, READS_OF_FILE, READ_BYTES = 16, 16, 4096
+# The agent opens a file that is so many times as large as the others.
+LARGE = 64
 OFFLINE, HIDDEN = 0x1000, 0x2
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -92,6 +96,15 @@ def nfs_server_does_not_wait(host: Host, server: Ganesha) -> None:
     say(f"{len(clients)} reads have their bytes after {sum(client.delays for client in clients)} repetitions")
 
 
+def agent_does_not_wait_for_a_lease(host: Host) -> None:
+    """A delegation of the kernel's NFS server is such a lease. The kernel would take it away after 45 seconds."""
+    with (host.path / "leased").open("rb") as file:
+        fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
+        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        compare("a file with a lease", file.read(), contents("leased") * LARGE)
+        expect("LEASE" in Path(f"/proc/self/fdinfo/{file.fileno()}").read_text(), "the file is staged while its lease lasts")
+
+
 def handle_of(path: Path) -> bytes:
     handle = ctypes.create_string_buffer((128).to_bytes(4, sys.byteorder), 136)
     expect(LIBC.name_to_handle_at(-1, bytes(path), handle, ctypes.byref(ctypes.c_int()), 0) == 0, f"{path} has a handle")
@@ -129,6 +142,14 @@ def handles_outlive_a_move(hosts: list[Host]) -> None:
             os.close(in_use)
 
 
+def handles_outlive_a_move_of_the_export(server: Ganesha, old: Host, new: Host) -> None:
+    """The two mounts have different device numbers."""
+    handle = NfsClient(server.port).find(old.path / "online")
+    successor = Ganesha(new.path, "successor", server.port + 1)
+    compare("a file by the handle of another host", NfsClient(successor.port).read(handle), contents("online"))
+    successor.stop()
+
+
 def check(_: argparse.Namespace) -> None:
     volume = Volume("host", 128 * MIB, "")
     volume.hosts.pop()
@@ -139,14 +160,15 @@ def check(_: argparse.Namespace) -> None:
     ganesha, samba = Ganesha(host.path), Samba(host.path)
     full_volume_refuses_writes(host, ganesha)
 
-    cold = [*(f"cold{i}" for i in range(FILES)), "plain", "hidden", "written", "lost", "fetched"]
+    cold = [*(f"cold{i}" for i in range(FILES)), "plain", "hidden", "written", "lost", "fetched", "leased"]
     for name in [*cold, "online"]:
-        (host.path / name).write_bytes(contents(name))
+        (host.path / name).write_bytes(contents(name) * (LARGE if name == "leased" else 1))
     host.archive("store", "add", "store", Path("store").absolute())
     host.archive("run", "--once")
     host.archive("release", "--store", Path("store").absolute(), *(host.path / name for name in cold))
     samba_shows_offline_files(host, samba)
     nfs_server_does_not_wait(host, ganesha)
+    agent_does_not_wait_for_a_lease(host)
     run(*samba.client("get fetched"))
     compare("a released file through Samba", Path("fetched").read_bytes(), contents("fetched"))
 
@@ -161,6 +183,7 @@ def check(_: argparse.Namespace) -> None:
     host.start_agent()
     expect_error(IO_ERROR, "a read whose recall fails", NfsClient(ganesha.port), host.path / "lost")
     host.stop_agent()
+    handles_outlive_a_move_of_the_export(ganesha, *volume.hosts)
     ganesha.stop()
     samba.stop()
     volume.unmount_and_check()

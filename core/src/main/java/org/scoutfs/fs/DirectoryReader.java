@@ -40,11 +40,11 @@ public final class DirectoryReader implements AutoCloseable {
     }
 
     /** The first entries of a pass are wanted; {@code next} is the directory's next position. */
-    ListingPass begin(long position, long next) {
+    ListingPass begin(long position, long next, long bytes) {
         ListingPasses passes = dir.passes();
         ListingPass begun = position == Limits.FIRST_DIRENT_POS ? null : passes.resume(position, clock.nanoTime());
         if (begun == null) {
-            begun = passes.begin(next);
+            begun = passes.begin(next, bytes);
         }
         begun.ask(position);
         pass = begun;

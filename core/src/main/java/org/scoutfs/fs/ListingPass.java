@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.scoutfs.format.Dirent;
+import org.scoutfs.format.Limits;
 
 /**
  * One pass of a reader over a directory: which positions belong to it. Safe for all threads; its monitor is held for
@@ -17,7 +18,9 @@ import org.scoutfs.format.Dirent;
  *
  * <ul>
  *   <li>a name whose file is replaced, and a file that gets another name, before the reader has come to it;
- *   <li>what other mounts have named until the reader reaches the end, since nobody here knows what of it is new.
+ *   <li>what other mounts have named until the reader reaches the end, since nobody here knows what of it is new. They
+ *       may move such a name again, so this goes on until the reader has had somewhat more names than the directory
+ *       had.
  * </ul>
  *
  * <p>A reader may not take all that it was given, and ask for the rest again: what is moved meanwhile is remembered
@@ -63,7 +66,12 @@ final class ListingPass {
     @GuardedBy("this")
     private final ListedNames names = new ListedNames();
 
-    ListingPass(long end) {
+    /** The pass takes further entries of other mounts until it has given names of so many bytes. */
+    private final long enoughBytes;
+
+    /** @param bytes the size of the directory */
+    ListingPass(long end, long bytes) {
+        this.enoughBytes = bytes + bytes / 4 + Limits.NAME_MAX;
         this.end = end;
         this.known = end;
     }
@@ -87,10 +95,10 @@ final class ListingPass {
     synchronized void removeRepeated(List<Dirent> entries) {
         for (Iterator<Dirent> all = entries.iterator(); all.hasNext(); ) {
             Dirent entry = all.next();
-            if (Long.compareUnsigned(entry.pos(), end) < 0) {
-                names.add(entry);
-            } else if (names.contains(entry)) {
+            if (Long.compareUnsigned(entry.pos(), end) >= 0 && names.contains(entry)) {
                 all.remove();
+            } else {
+                names.add(entry);
             }
         }
     }
@@ -179,8 +187,9 @@ final class ListingPass {
     @GuardedBy("this")
     private void others(long next) {
         if (Long.compareUnsigned(known, next) < 0) {
-            if (!ending) {
+            if (!ending || !names.isFull() && names.bytes() < enoughBytes) {
                 add(known, next - 1);
+                names.refresh();
             }
             known = next;
         }

@@ -34,8 +34,8 @@ final class ListingPasses {
     private final List<Use> uses = new ArrayList<>();
 
     /** A reader begins at the start; {@code next} is the directory's next position. */
-    synchronized ListingPass begin(long next) {
-        ListingPass pass = new ListingPass(next);
+    synchronized ListingPass begin(long next, long bytes) {
+        ListingPass pass = new ListingPass(next, bytes);
         uses.add(new Use(pass));
         return pass;
     }

@@ -9,6 +9,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Dirent;
 import org.scoutfs.format.DirentType;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.host.CallerThread;
@@ -92,10 +93,11 @@ final class Readdir {
         try {
             ListingPass pass = reader.pass();
             if (pass == null) {
-                pass = reader.begin(from, next(dir, group));
+                InodeItem item = dir.refresh(fs.items(), group);
+                pass = reader.begin(from, item.nextReaddirPos(), item.size());
             }
             while (buffer.size() < MAX_ENTRIES) {
-                if (pass.ends(position)) {
+                if (pass.ends(position) || pass.first(position) == ListingPass.NOTHING) {
                     pass.end(next(dir, group));
                 }
                 long first = pass.first(position);

@@ -280,4 +280,20 @@ class ListingPassTest {
         assertThat(met).extracting(Met::name).doesNotHaveDuplicates().hasSize(NAMES);
         a.vfs.release(open);
     }
+
+    @Test
+    void namesThatAnotherMountReplacesAgainAndAgainAreEachListedOnce() throws FsException {
+        Random random = new Random(Seeds.next("ListingPassTest"));
+        OpenFile open = a.vfs.open(WHO, dir, 0);
+        List<Met> met = new ArrayList<>();
+        for (List<Met> part = part(open, 2, 60); !part.isEmpty(); part = part(open, met.getLast().next, 60)) {
+            met.addAll(part.subList(0, 1 + part.size() / 2));
+            for (int i = 0; i < 40; i++) {
+                create(b.vfs, "new");
+                move(b.vfs, "new", "f" + random.nextInt(NAMES));
+            }
+        }
+        assertThat(met).extracting(Met::name).doesNotHaveDuplicates().hasSize(NAMES);
+        a.vfs.release(open);
+    }
 }

@@ -74,7 +74,7 @@ final class RequestFile {
             }
             if (!FileCalls.stat(file).equals(stat)) {
                 // The service starts it again when it has stopped changing.
-                throw new FsException(Errno.EAGAIN, "it is still being written");
+                return;
             }
         }
         // Of the services of several hosts, the one that removes the request answers it.
@@ -126,6 +126,9 @@ final class RequestFile {
             parser.setOut(answer.writer()).setErr(answer.writer());
             failed += EmptyWords.execute(parser, call.words()) == 0 ? 0 : 1;
             answer.line("");
+        }
+        if (!text.endsWith("\n")) {
+            answer.line("The last line had no line end. Check above that its path is the one that you meant.");
         }
         answer.line(failed == 0 ? "Done." : "Not everything was done: see above.");
     }

@@ -97,7 +97,7 @@ final class RequestProcess {
         try (InputStream errors = process.getErrorStream()) {
             String report = NameText.decode(errors.readNBytes(Math.min(errors.available(), MAX_REPORT_BYTES)));
             return process.exitValue() == 0
-                    ? "is answered"
+                    ? "has ended"
                     : "has ended with " + process.exitValue() + ": " + ShownText.of(report.strip());
         }
     }

@@ -27,7 +27,8 @@ class TidyTestsTest {
 
     @Test
     void allTagsAreKnownToTheBuild() throws IOException {
-        assertThat(testsWith("@Tag\\((?!\"(slow|system|simulation|alone)\"\\))")).isEmpty();
+        assertThat(testsWith("@Tag\\((?!\"(slow|system|simulation|alone)\"\\))"))
+                .isEmpty();
     }
 
     private static List<String> testsWith(String regex) throws IOException {

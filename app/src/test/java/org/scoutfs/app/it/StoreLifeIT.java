@@ -119,9 +119,10 @@ class StoreLifeIT {
         try (OutputStream nameless = Files.newOutputStream(root.resolve("nameless"))) {
             nameless.write(1);
             Files.delete(root.resolve("nameless"));
-            assertThat(run("run", "--once").err())
+            assertThat(run("run", "--once"))
                     .as("a deleted file that is open is no trouble")
-                    .isEmpty();
+                    .extracting(InProcess.Result::exitCode, InProcess.Result::err)
+                    .containsExactly(0, "");
         }
         awaitState("limited-1", "copies", 1);
         assertThat(succeed("verify", "--store", "old", "--all")).contains("verified 6 objects");

@@ -395,7 +395,10 @@ public final class Archiver implements AutoCloseable {
             }
             case NAMELESS, COLD, WRONG_SUM, FAILED -> {
                 settling.forget(ino);
-                if (!pending.retryFailed(ino, result.outcome() == Outcome.FAILED)) {
+                boolean kept = result.outcome() == Outcome.NAMELESS
+                        ? pending.retryNameless(ino)
+                        : pending.retryFailed(ino, result.outcome() == Outcome.FAILED);
+                if (!kept) {
                     skip();
                 }
             }

@@ -1,8 +1,10 @@
 package org.scoutfs.archive.copy;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,6 +33,9 @@ final class PendingFiles {
     private final SortedMap<Long, Retry> files = new TreeMap<>();
     private int failed;
 
+    /** Those of the failed files that only have no name. */
+    private final Set<Long> nameless = new HashSet<>();
+
     /**
      * @param failures in a row; 0 if the file only waits
      * @param failedNanos when its copy has failed; null if it has another fault, or none
@@ -53,8 +58,9 @@ final class PendingFiles {
         return files.size();
     }
 
+    /** Files without a name do not count: they are deleted and still open, or not linked yet. */
     int failed() {
-        return failed;
+        return failed - nameless.size();
     }
 
     SortedSet<Long> all() {
@@ -110,6 +116,11 @@ final class PendingFiles {
         return true;
     }
 
+    /** As {@link #retryFailed}, for a file that has no name. */
+    boolean retryNameless(long ino) {
+        return retryFailed(ino, false) && nameless.add(ino);
+    }
+
     private void put(long ino, Retry retry) {
         remove(ino);
         files.put(ino, retry);
@@ -117,6 +128,7 @@ final class PendingFiles {
     }
 
     void remove(long ino) {
+        nameless.remove(ino);
         Retry before = files.remove(ino);
         failed -= before != null && before.failures > 0 ? 1 : 0;
     }

@@ -151,7 +151,8 @@ class ArchiverTest {
     void aFileThatGetsItsNameLaterIsArchivedThen() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
         f.volume.inode(ino).named = false;
-        assertThat(f.archiver().pass(false)).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isZero();
+        assertThat(f.store().position().again()).containsExactly(ino);
         // a link changes no contents: no index of changed contents will show it again
         f.volume.inode(ino).named = true;
         assertThat(f.archiver().pass(false)).isZero();
@@ -162,9 +163,11 @@ class ArchiverTest {
     void aFileThatNeverGetsANameIsDroppedWithItsInode() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
         f.volume.inode(ino).named = false;
-        assertThat(f.archiver().pass(false)).isEqualTo(1);
+        assertThat(f.archiver().pass(false)).isZero();
+        assertThat(f.store().position().again()).containsExactly(ino);
         f.volume.unlink(ino);
         assertThat(f.archiver().pass(false)).isZero();
+        assertThat(f.store().position().again()).isEmpty();
     }
 
     @Test

@@ -34,7 +34,8 @@ public final class FileDevice implements BlockDevice {
     private static final int[] BOUNCE_LIMITS = {128, 32, 8};
 
     /**
-     * udev holds a shared lock on a block device while it looks at it after a change: wait this long for it in total.
+     * udev holds a shared lock on a block device while it looks at it after a change, and the lock of a daemon can
+     * outlast its unmount for a moment. This waits a second in total.
      */
     private static final int LOCK_ATTEMPTS = 100;
 
@@ -108,7 +109,7 @@ public final class FileDevice implements BlockDevice {
             if (direct && stat.isBlockSpecial()) {
                 PageCacheRule.checkLoop(name, stat);
             }
-            lock(name, fd, sharing, stat.isBlockSpecial());
+            lock(name, fd, sharing);
             long size = Libc.sizeBytes(fd);
             if (size < 0) {
                 throw new DeviceException(name, "reading its size", (int) -size);
@@ -149,9 +150,9 @@ public final class FileDevice implements BlockDevice {
         return fd;
     }
 
-    private static void lock(String name, int fd, Sharing sharing, boolean blockSpecial) throws DeviceException {
+    private static void lock(String name, int fd, Sharing sharing) throws DeviceException {
         int operation = Libc.LOCK_NB | (sharing == Sharing.EXCLUSIVE ? Libc.LOCK_EX : Libc.LOCK_SH);
-        int attempts = blockSpecial && sharing == Sharing.EXCLUSIVE ? LOCK_ATTEMPTS : 1;
+        int attempts = sharing == Sharing.EXCLUSIVE ? LOCK_ATTEMPTS : 1;
         int result = Libc.flock(fd, operation);
         for (int i = 1; i < attempts && result == -Errno.EAGAIN.number(); i++) {
             LockSupport.parkNanos(LOCK_PAUSE_NANOS);

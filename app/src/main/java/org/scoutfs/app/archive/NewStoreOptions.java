@@ -132,7 +132,9 @@ final class NewStoreOptions {
             return null;
         }
         TapeSettings settings = attachment.settings(TapeAccess.ofHost(), host);
-        LibraryOwners.requireNoOther(settings.library(), volume.fsid());
+        if (!TapeAccess.isSimulated()) {
+            LibraryOwners.requireNoOther(settings.library(), volume.fsid());
+        }
         return settings;
     }
 

@@ -18,6 +18,11 @@ public record TapeAccess(Supplier<String> hostName, Supplier<ScsiBus> bus) {
         LibraryFolder.create(folder, drives, cartridges, cartridgeBytes);
     }
 
+    /** Whether this process uses a library in a folder. All of these have the same serial numbers. */
+    public static boolean isSimulated() {
+        return System.getenv(LibraryFolder.VARIABLE) != null;
+    }
+
     public static TapeAccess ofHost() {
         return new TapeAccess(HostName::now, LibraryFolder::orDevicesOfHost);
     }

@@ -109,7 +109,8 @@ class KillLoopIT {
             assertThat(words).as(line).hasSize(2);
             expected.put(words[0], words[1]);
         }
-        assertThat(lines.getLast()).matches("error (ENOTCONN|ECONNABORTED|ECANCELED|EIO)");
+        // EINTR is rare. It probably comes when the kill meets the kernel while it copies a reply of the daemon.
+        assertThat(lines.getLast()).matches("error (ENOTCONN|ECONNABORTED|ECANCELED|EINTR|EIO)");
     }
 
     private void verify(Path verify, TestVolume volume, int round) throws Exception {

@@ -9,22 +9,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.testing.Needs;
 
-/** The README's commands work on a machine with nothing but what the README names: see {@code .ci/fresh-debian}. */
+/**
+ * The README's demo builds and runs on a machine with nothing but what the README names. Without arguments,
+ * {@code .ci/fresh-debian} also runs {@code mvn verify} there, which takes ten minutes more.
+ */
 @Tag("system")
 @Tag("alone")
 class FreshDebianIT {
     /** The script's exit status when Debian's packages cannot be reached. */
     private static final int NO_DEBIAN = 75;
 
-    /**
-     * The formatter and Error Prone must start there. Their findings depend only on the sources, which the quick tier
-     * has checked.
-     */
-    private static final String FEWER_CHECKS =
-            "MORE_MAVEN_ARGS=-Dstyle.under=style -Derrorprone.checks=-XepExcludedPaths:.+";
-
     @Test
-    void demoAndTestsPass() throws Exception {
+    void theDemoBuildsAndRuns() throws Exception {
         Path root = Path.of("..").toRealPath();
         Needs.mounts();
         Needs.programs("mmdebstrap", "git", "ip", "unshare");
@@ -32,13 +28,11 @@ class FreshDebianIT {
         String repository = "MAVEN_REPOSITORY=" + System.getProperty("localRepository", "");
 
         Programs.Result result =
-                Programs.run(2400, List.of("nice", "env", repository, FEWER_CHECKS, root + "/.ci/fresh-debian"));
+                Programs.run(2400, List.of("nice", "env", repository, root + "/.ci/fresh-debian", "./scoutfs demo"));
 
         System.out.println(result.output());
         Needs.that(result.exitCode() != NO_DEBIAN, "a Debian mirror", result.output());
         assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(result.output())
-                .containsSubsequence(
-                        "is as copied", " s: ./scoutfs demo\n", "apt install ", "needs root", " s: mvn verify\n");
+        assertThat(result.output()).containsSubsequence("is as copied", " s: ./scoutfs demo\n");
     }
 }

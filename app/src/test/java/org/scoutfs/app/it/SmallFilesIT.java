@@ -19,6 +19,7 @@ import org.scoutfs.cli.mounts.MountFacts;
  * one by one.
  */
 @Tag("slow")
+@Tag("alone") // the status commands of other tests open a sample of the files of every mounted volume
 class SmallFilesIT {
     private static final int FILES = 500;
 

@@ -6,6 +6,8 @@ on:
     branches: [main]
     tags: ['v*']
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
   workflow_dispatch:
 
 permissions:
@@ -17,7 +19,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 180
     container:
       image: debian:12
       # Tests mount volumes, make namespaces and use loop devices.
@@ -35,6 +37,9 @@ jobs:
           distribution: temurin
           java-version: '25'
       - run: .ci/run
+        if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
+      - run: .ci/run --all
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
 
   release:
     if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.testing.Needs;
 
 /** A short run of {@code conformance/rehearsal/run.py}, in which each kind of fault comes at least once. */
-@Tag("slow")
+@Tag("system")
 @Tag("alone") // its namespaces would keep the mounts of other tests
 class SiteRehearsalIT {
     private static final Path SCRIPT =

@@ -18,18 +18,18 @@
 
     <modules>
         <!-- First, so that a formatting mistake is reported in seconds and not after the tests. -->
-        <module>style</module>
+        <module>build/formatter</module>
         <module>bom</module>
         <module>core</module>
         <module>nio</module>
         <module>hadoop</module>
         <module>fuse</module>
-        <module>cli</module>
+        <module>common</module>
         <module>tape</module>
         <module>archive</module>
         <module>app</module>
         <module>bench</module>
-        <module>summary</module>
+        <module>build/skipped-tests</module>
     </modules>
 
     <properties>
@@ -109,7 +109,6 @@
         <argLine/>
         <!-- Unit test classes that run at the same time, each in a JVM of its own. Quick tests seldom wait, and each JVM has to warm up. -->
         <test.forks>2</test.forks>
-        <test.alone-forks>1</test.alone-forks>
         <!-- Seconds for the unit tests of one module. 0 for long runs: -Dtest.timeout=0 -->
         <test.timeout>1200</test.timeout>
 
@@ -483,7 +482,7 @@
                             <goal>verify</goal>
                         </goals>
                         <configuration>
-                            <forkCount>${test.alone-forks}</forkCount>
+                            <forkCount>1</forkCount>
                             <groups>(${test.integration-tags}) &amp; alone</groups>
                         </configuration>
                     </execution>
@@ -510,21 +509,19 @@
             <properties>
                 <tier.quick>off</tier.quick>
                 <tier.system>system</tier.system>
-                <!-- Both of this tier have namespaces of their own: one mostly waits, and the other computes at a low priority. -->
-                <test.alone-forks>2</test.alone-forks>
                 <test.forks>3</test.forks>
                 <test.jit>${test.frugal-jit}</test.jit>
                 <style>skip</style>
             </properties>
         </profile>
         <profile>
-            <!-- The tests tagged "simulation", instead of the quick ones and the formatter. Their time is simulated, so they may be starved. -->
+            <!-- The tests tagged "simulation", instead of the quick ones and the formatter. -->
             <id>simulation</id>
             <properties>
                 <tier.quick>off</tier.quick>
                 <tier.simulation>simulation</tier.simulation>
                 <test.jit>${test.frugal-jit}</test.jit>
-                <test.timeout>4200</test.timeout>
+                <test.timeout>2400</test.timeout>
                 <style>skip</style>
             </properties>
         </profile>

@@ -9,7 +9,7 @@
 set -euo pipefail
 
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
-built=$(printf %s: "$root"/{core,cli,archive}/target/{classes,test-classes})
+built=$(printf %s: "$root"/{core,common,archive}/target/{classes,test-classes})
 case ${1:-} in
     curves) main=archive.agent.AgentMinute ;;
     compare) main=computed.Comparison ;;

@@ -32,7 +32,7 @@ class DocLinksTest {
             "\\bspec/(?:format|engine|cluster|filesystem|interfaces|fuse)\\b" + "(/[a-z0-9-]+\\.md)?(?:#([\\w-]+))?");
 
     private static final List<String> SOURCES =
-            List.of("core", "fuse", "cli", "archive", "tape", "app", "bench", "packaging", ".ci");
+            List.of("core", "fuse", "common", "archive", "tape", "app", "bench", "packaging", ".ci");
 
     private final Map<Path, Set<String>> anchors = new HashMap<>();
 

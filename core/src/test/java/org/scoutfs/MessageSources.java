@@ -27,7 +27,7 @@ final class MessageSources {
 
     MessageSources() throws IOException {
         List<Path> folders = new ArrayList<>(List.of(ROOT.resolve("packaging"), ROOT.resolve("scoutfs")));
-        for (String module : List.of("core", "fuse", "cli", "archive", "tape", "app")) {
+        for (String module : List.of("core", "fuse", "common", "archive", "tape", "app")) {
             folders.add(ROOT.resolve(module).resolve("src/main/java"));
         }
         for (Path folder : folders) {

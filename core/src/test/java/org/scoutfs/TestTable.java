@@ -89,7 +89,7 @@ final class TestTable {
     /** Sources of all modules by class name; those of two classes with one name together. */
     private static Map<String, String> sources() throws IOException {
         Map<String, String> sources = new HashMap<>();
-        for (String module : List.of("core", "fuse", "cli", "archive", "tape", "app")) {
+        for (String module : List.of("core", "fuse", "common", "archive", "tape", "app")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
                 for (Path file :
                         files.filter(f -> f.toString().endsWith(".java")).toList()) {

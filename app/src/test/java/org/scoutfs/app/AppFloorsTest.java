@@ -18,7 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The structure of the modules cli, archive, tape and app: a package imports only from lower floors of {@link #FLOORS}.
+ * The structure of the modules common, archive, tape and app: a package imports only from lower floors of
+ * {@link #FLOORS}.
  */
 class AppFloorsTest {
     private static final String ROOT = "org.scoutfs.";
@@ -29,7 +30,7 @@ class AppFloorsTest {
             "tape.device tape.sim",
             "tape.cartridge",
             "tape.library tape.selftest",
-            "cli.value cli.system archive.transfer",
+            "cli.value cli.system archive.threads archive.transfer",
             "cli.command",
             "cli.log cli.output cli.progress archive.storage",
             "cli.ioctl archive.storage.s3",
@@ -40,7 +41,7 @@ class AppFloorsTest {
             "archive.rules archive.stores",
             "archive.files archive.review archive.prune archive.movers",
             "archive.stage archive.release archive.restore",
-            "archive.copy archive.history",
+            "archive.copy archive.past",
             "archive.status",
             "archive.verify archive.retire",
             "archive.agent",
@@ -49,7 +50,7 @@ class AppFloorsTest {
             "archive.tape.drives archive.tape.status",
             "archive.tape.rebuild archive.tape.recall archive.tape.kind",
             "archive.tape.jobs archive.tape.write",
-            "archive.tape.repack",
+            "archive.tape.maintenance",
             "archive.tape.agent",
             "archive archive.tape",
             "app.bulk app.facts app.remote app.requests app.quota",

@@ -62,7 +62,7 @@ class OldestLibraryTest {
 
     private static TreeSet<String> calledFunctions() throws IOException {
         TreeSet<String> names = new TreeSet<>();
-        for (String module : new String[] {"core", "fuse", "cli", "archive", "tape", "app"}) {
+        for (String module : new String[] {"core", "fuse", "common", "archive", "tape", "app"}) {
             Path sources = Path.of("..", module, "src", "main", "java");
             try (Stream<Path> files = Files.walk(sources)) {
                 for (Path file :

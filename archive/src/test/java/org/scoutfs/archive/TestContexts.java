@@ -54,7 +54,7 @@ public final class TestContexts {
     }
 
     public static RecallQueue queue(Staging staging, Executor threads) {
-        return new RecallQueue(staging, threads, new RecallQueue.Places(1, 1), RecallLane.NONE);
+        return new RecallQueue(staging, threads, new RecallQueue.Capacity(1, 1), RecallLane.NONE);
     }
 
     /** Names stores in directories to an agent. They stay usable when it closes them. */

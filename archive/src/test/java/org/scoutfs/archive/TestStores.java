@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 
 /** Makes stores of each version, and finds their objects. */
 public final class TestStores {
@@ -46,11 +46,11 @@ public final class TestStores {
 
     /** The file of an object in a store of version 1 or 2. */
     public static Path path(ArchiveStore store, ObjectName name) {
-        return path(store, new Place(name, null));
+        return path(store, new CopyLocation(name, null));
     }
 
     /** The file that has some contents. */
-    public static Path path(ArchiveStore store, Place place) {
+    public static Path path(ArchiveStore store, CopyLocation place) {
         return store.directories().getLast().resolve(place.object());
     }
 

@@ -68,7 +68,7 @@ class NeedsTest {
     }
 
     private String summary() throws Exception {
-        Process script = new ProcessBuilder("../summary/skipped", skips.toString(), "slow")
+        Process script = new ProcessBuilder("../build/skipped-tests/skipped", skips.toString(), "slow")
                 .redirectErrorStream(true)
                 .start();
         String text = new String(script.getInputStream().readAllBytes(), UTF_8);

@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.catalog.PathHistory;
-import org.scoutfs.archive.history.DeletedFile;
+import org.scoutfs.archive.past.DeletedFile;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.ListingCommand;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.scoutfs.archive.history.EarlierFile;
+import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
-import org.scoutfs.archive.history.ExpiredSum;
+import org.scoutfs.archive.past.ExpiredSum;
 import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;

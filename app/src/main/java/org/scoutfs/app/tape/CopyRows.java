@@ -27,9 +27,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /** What {@code scoutfs tape files} and {@code where} show. It reads only the warm places, and closes the stores. */
 final class CopyRows {
@@ -64,7 +64,7 @@ final class CopyRows {
         DeadCopies notes = TapeStores.deadCopies(store);
         boolean complete = cartridge.state() != CartridgeRecord.State.UNSEEN;
         for (int number = 1, last = data.lastArchive(cartridge); number <= last; number++) {
-            Archive archive = data.archive(cartridge.label(), number);
+            TarFile archive = data.archive(cartridge.label(), number);
             if (archive == null) {
                 complete = false;
                 continue;

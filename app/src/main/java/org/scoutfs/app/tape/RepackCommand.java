@@ -3,7 +3,7 @@ package org.scoutfs.app.tape;
 import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.tape.jobs.Barcodes;
-import org.scoutfs.archive.tape.repack.Repack;
+import org.scoutfs.archive.tape.maintenance.Repack;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.format.Timespec;
 
 /** Words that attributes give. */
@@ -16,7 +16,7 @@ class ArchiveWordsTest {
 
     @Test
     void recordsReadBack() {
-        ArchiveRecord record = new ArchiveRecord(-1L, new Place(OBJECT, null), 5, new Timespec(-7, 8), 9);
+        ArchiveRecord record = new ArchiveRecord(-1L, new CopyLocation(OBJECT, null), 5, new Timespec(-7, 8), 9);
         assertThat(ArchiveRecord.parse(record.text())).isEqualTo(record);
         assertThat(ArchiveRecord.parse(record.text() + " later=words of another version"))
                 .isEqualTo(record);

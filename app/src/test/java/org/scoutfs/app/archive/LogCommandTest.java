@@ -19,8 +19,8 @@ import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -69,7 +69,7 @@ class LogCommandTest {
         List<CatalogInode.Xattr> xattrs = new ArrayList<>();
         if (archived) {
             ArchiveRecord record = new ArchiveRecord(
-                    7, new Place(new ObjectName(2000, 0, "ab".repeat(32)), null), size, file.mtime(), TIME);
+                    7, new CopyLocation(new ObjectName(2000, 0, "ab".repeat(32)), null), size, file.mtime(), TIME);
             xattrs.add(new CatalogInode.Xattr(
                     ArchiveStore.RECORD.getBytes(UTF_8), record.text().getBytes(UTF_8)));
         }

@@ -36,7 +36,7 @@ import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode.Run;
 import org.scoutfs.error.FsException;
@@ -131,7 +131,7 @@ class RestorePathTest {
         assertThat(restore("/missing").out()).contains("could not restore '").doesNotContain("0 files");
     }
 
-    private static void flip(ArchiveStore store, Place place, long at) throws IOException {
+    private static void flip(ArchiveStore store, CopyLocation place, long at) throws IOException {
         try (RandomAccessFile file =
                 new RandomAccessFile(TestStores.path(store, place).toFile(), "rw")) {
             file.seek(at);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;

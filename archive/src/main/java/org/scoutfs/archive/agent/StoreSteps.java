@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.scoutfs.archive.report.Tasks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.error.FsException;
 
 /** Runs one step for several stores at the same time, and does not wait for a store that hangs. */

@@ -11,17 +11,17 @@ import org.scoutfs.catalog.CatalogRecord;
 final class BlockCache {
     private static final int BLOCKS = 256;
 
-    private final Map<Place, List<CatalogRecord>> blocks = new LinkedHashMap<>(BLOCKS, 0.75f, true) {
+    private final Map<BlockKey, List<CatalogRecord>> blocks = new LinkedHashMap<>(BLOCKS, 0.75f, true) {
         @Serial
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Place, List<CatalogRecord>> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<BlockKey, List<CatalogRecord>> eldest) {
             return size() > BLOCKS;
         }
     };
 
-    private record Place(long segment, long position) {}
+    private record BlockKey(long segment, long position) {}
 
     /** Reads a block. */
     @FunctionalInterface
@@ -30,7 +30,7 @@ final class BlockCache {
     }
 
     List<CatalogRecord> get(long segment, long position, Reader reader) throws IOException {
-        Place place = new Place(segment, position);
+        BlockKey place = new BlockKey(segment, position);
         List<CatalogRecord> block = blocks.get(place);
         if (block == null) {
             block = reader.read();

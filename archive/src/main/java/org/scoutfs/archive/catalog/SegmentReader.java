@@ -80,14 +80,14 @@ final class SegmentReader {
         }
     }
 
-    private record Place(long position, int length) {
-        static Place of(CatalogRecord entry) {
+    private record BlockExtent(long position, int length) {
+        static BlockExtent of(CatalogRecord entry) {
             MemorySegment value = MemorySegment.ofArray(entry.value());
-            return new Place(Le.u64(value, 0), Le.i32(value, Long.BYTES));
+            return new BlockExtent(Le.u64(value, 0), Le.i32(value, Long.BYTES));
         }
     }
 
-    private List<CatalogRecord> block(Place place) throws IOException {
+    private List<CatalogRecord> block(BlockExtent place) throws IOException {
         long position = place.position;
         int length = place.length;
         if (position < 0 || length < PackedBlock.HEADER || position > end() - length) {
@@ -96,13 +96,13 @@ final class SegmentReader {
         return cache.get(segment.id(), position, () -> unpack(read(position, length), position));
     }
 
-    private Place placeOf(CatalogRecord key) throws IOException {
-        Place place = new Place(trailer.root(), trailer.rootLength());
+    private BlockExtent placeOf(CatalogRecord key) throws IOException {
+        BlockExtent place = new BlockExtent(trailer.root(), trailer.rootLength());
         for (int level = trailer.rootLevel(); level > 0; level--) {
             List<CatalogRecord> entries = block(place);
             int at = ListCursor.find(entries, key);
             boolean exact = at < entries.size() && RecordKeys.compare(entries.get(at), key) == 0;
-            place = Place.of(entries.get(exact || at == 0 ? at : at - 1));
+            place = BlockExtent.of(entries.get(exact || at == 0 ? at : at - 1));
         }
         return place;
     }

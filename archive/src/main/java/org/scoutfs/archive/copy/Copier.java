@@ -8,11 +8,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PartSource;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -33,7 +33,7 @@ public final class Copier {
      *
      * @param sha256 their {@link ContentsSum}; empty if the holes are too large for that
      */
-    public record Copied(Place place, String sha256) {}
+    public record Copied(CopyLocation place, String sha256) {}
 
     /** @param stop when true, copies end without a result */
     public Copier(ArchiveStore store, BooleanSupplier stop) {
@@ -48,7 +48,8 @@ public final class Copier {
      * @throws IOException if the store cannot be written
      * @throws FsException if the file cannot be read
      */
-    public @Nullable Place copy(long ino, VolumeFile file, VolumeFile.State state) throws IOException, FsException {
+    public @Nullable CopyLocation copy(long ino, VolumeFile file, VolumeFile.State state)
+            throws IOException, FsException {
         Copied copy = copy(version(ino, state), file, true, false);
         return copy == null ? null : copy.place();
     }

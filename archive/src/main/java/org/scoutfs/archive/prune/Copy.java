@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 
 /**
  * The contents of one file in the store: an object of its own, or a part of a pack.
@@ -17,7 +17,7 @@ public record Copy(
         long ino,
         long version,
         ObjectStorage.Info object,
-        @Nullable Place packed,
+        @Nullable CopyLocation packed,
         @Nullable Naming naming) {
     /** Decides whether a record leads to a copy, in a store whose copies change their places. */
     @FunctionalInterface
@@ -25,7 +25,7 @@ public record Copy(
         boolean isNamedBy(ArchiveRecord record) throws IOException;
     }
 
-    Copy(long ino, long version, ObjectStorage.Info object, @Nullable Place packed) {
+    Copy(long ino, long version, ObjectStorage.Info object, @Nullable CopyLocation packed) {
         this(ino, version, object, packed, null);
     }
 

@@ -8,7 +8,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
@@ -132,11 +132,11 @@ final class FileNeeds {
         if (copy.naming() != null) {
             return copy.naming().isNamedBy(record);
         }
-        Place packed = copy.packed();
+        CopyLocation packed = copy.packed();
         if (packed == null) {
             return record.place().object().equals(copy.object().name());
         }
-        Place.Part named = record.place().in();
+        CopyLocation.Part named = record.place().in();
 
         if (named == null || !record.object().equals(packed.name())) {
             return false;

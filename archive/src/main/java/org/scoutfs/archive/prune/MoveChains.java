@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
-import org.scoutfs.archive.store.Place;
 
 /** Follows the lists of {@link MovedObjects}, and remembers those that were read last. One thread. */
 final class MoveChains {
@@ -29,9 +29,10 @@ final class MoveChains {
     /**
      * For packs that contents have moved to: the first digits of the digest at each place. Empty if there is no index.
      */
-    private final SequencedMap<String, Map<Place.Part, String>> indexes = new LinkedHashMap<>(MAX_INDEXES, 0.75f, true);
+    private final SequencedMap<String, Map<CopyLocation.Part, String>> indexes =
+            new LinkedHashMap<>(MAX_INDEXES, 0.75f, true);
 
-    private record Pack(ObjectStorage.@Nullable Info info, SortedMap<Long, Place.Part> moved) {}
+    private record Pack(ObjectStorage.@Nullable Info info, SortedMap<Long, CopyLocation.Part> moved) {}
 
     MoveChains(ArchiveStore store) {
         this.store = store;
@@ -49,7 +50,7 @@ final class MoveChains {
         return pack;
     }
 
-    private SortedMap<Long, Place.Part> read(String pack) throws IOException {
+    private SortedMap<Long, CopyLocation.Part> read(String pack) throws IOException {
         try {
             return store.moved().read(pack);
         } catch (ObjectException e) {
@@ -59,14 +60,14 @@ final class MoveChains {
     }
 
     /** Where the objects of a pack went, by their offsets. */
-    SortedMap<Long, Place.Part> list(String pack) throws IOException {
+    SortedMap<Long, CopyLocation.Part> list(String pack) throws IOException {
         return pack(pack).moved;
     }
 
     /** A place and all that follow it. After a killed prune, more than one of them exists. */
-    List<Place.Part> from(Place.Part first) throws IOException {
-        List<Place.Part> chain = new ArrayList<>();
-        for (Place.Part part = first;
+    List<CopyLocation.Part> from(CopyLocation.Part first) throws IOException {
+        List<CopyLocation.Part> chain = new ArrayList<>();
+        for (CopyLocation.Part part = first;
                 part != null && chain.size() <= MovedObjects.MAX_HOPS;
                 part = list(part.object()).get(part.offset())) {
             chain.add(part);
@@ -75,8 +76,8 @@ final class MoveChains {
     }
 
     /** Whether a reader that begins at a place finds a pack. */
-    boolean leadsToPack(Place.Part first) throws IOException {
-        for (Place.Part part : from(first)) {
+    boolean leadsToPack(CopyLocation.Part first) throws IOException {
+        for (CopyLocation.Part part : from(first)) {
             if (pack(part.object()).info != null) {
                 return true;
             }
@@ -90,23 +91,23 @@ final class MoveChains {
      *
      * @param digest of the contents, as {@link StateNeeds#digest} has it
      */
-    boolean leadsTo(Place.Part first, String digest) throws IOException {
-        for (Place.Part part : from(first)) {
+    boolean leadsTo(CopyLocation.Part first, String digest) throws IOException {
+        for (CopyLocation.Part part : from(first)) {
             ObjectStorage.Info pack = pack(part.object()).info;
             if (pack != null) {
-                Map<Place.Part, String> index = part.equals(first) ? Map.of() : index(pack);
+                Map<CopyLocation.Part, String> index = part.equals(first) ? Map.of() : index(pack);
                 return index.isEmpty() || digest.equals(index.get(part));
             }
         }
         return false;
     }
 
-    private Map<Place.Part, String> index(ObjectStorage.Info pack) throws IOException {
-        Map<Place.Part, String> known = indexes.get(pack.name());
+    private Map<CopyLocation.Part, String> index(ObjectStorage.Info pack) throws IOException {
+        Map<CopyLocation.Part, String> known = indexes.get(pack.name());
         if (known != null) {
             return known;
         }
-        Map<Place.Part, String> index = new HashMap<>();
+        Map<CopyLocation.Part, String> index = new HashMap<>();
         try {
             PackIndex.read(store.storage(), pack)
                     .forEach(place -> index.put(Objects.requireNonNull(place.in()), StateNeeds.digest(place.name())));

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.ReadTimes;
 import org.scoutfs.error.FsException;
 
@@ -97,7 +97,7 @@ final class Orphans {
     }
 
     private static boolean leadsToPack(String pack, MoveChains chains) throws IOException {
-        for (Place.Part to : chains.list(pack).values()) {
+        for (CopyLocation.Part to : chains.list(pack).values()) {
             if (chains.leadsToPack(to)) {
                 return true;
             }

@@ -178,7 +178,7 @@ public final class Prune {
             };
             Deletions deletions = new Deletions(store, report, guard, options.dryRun());
             FileNeeds files = new FileNeeds(volume, store, chains, report, now);
-            Repacker repacker = new Repacker(store, deletions, report, now, options.dryRun(), alone);
+            PackShrinker repacker = new PackShrinker(store, deletions, report, now, options.dryRun(), alone);
             try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
                 FullStore full = new FullStore(store, files, report, options);
                 Sweep sweep = new Sweep(

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.catalog.CatalogInode;
 
 /** The places that the kept states of the catalog name, and those that their contents have moved to. One thread. */
@@ -45,7 +45,7 @@ final class StateNeeds implements AutoCloseable {
 
     void add(@Nullable ArchiveRecord record) throws IOException {
         if (record != null) {
-            Place.Part in = record.place().in();
+            CopyLocation.Part in = record.place().in();
             named.add(key(record.place().object(), in == null ? 0 : in.offset()) + digest(record.object()));
         }
     }
@@ -69,8 +69,8 @@ final class StateNeeds implements AutoCloseable {
             String[] words = line.split(" ", -1);
             boolean found = packs.contains(words[0]);
             if (listed.contains(MovedObjects.PREFIX + words[0])) {
-                Place.Part first = new Place.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0);
-                for (Place.Part part : chains.from(first)) {
+                CopyLocation.Part first = new CopyLocation.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0);
+                for (CopyLocation.Part part : chains.from(first)) {
                     moved.add(key(part.object(), part.offset()));
                 }
                 found = chains.leadsTo(first, words[2]);
@@ -101,7 +101,7 @@ final class StateNeeds implements AutoCloseable {
             return named.seek(object + " ") || moved.seek(object + " ");
         }
 
-        boolean needs(Place.Part part) throws IOException {
+        boolean needs(CopyLocation.Part part) throws IOException {
             String key = key(part.object(), part.offset());
             return named.seek(key) || moved.seek(key);
         }

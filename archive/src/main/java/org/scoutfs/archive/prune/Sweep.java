@@ -10,13 +10,13 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -36,7 +36,7 @@ public final class Sweep {
     private final NextState next;
     private final UnindexedPacks unindexed;
     private final Deletions deletions;
-    private final Repacker repacker;
+    private final PackShrinker repacker;
     private final FullStore full;
     private final Report report;
 
@@ -52,7 +52,7 @@ public final class Sweep {
             NextState next,
             UnindexedPacks unindexed,
             Deletions deletions,
-            Repacker repacker,
+            PackShrinker repacker,
             FullStore full,
             Report report)
             throws IOException {
@@ -104,12 +104,12 @@ public final class Sweep {
     }
 
     /** For another {@link Sweeper}, which asks in the order of the {@linkplain #key keys} of the places. */
-    public boolean needs(Place.Part place, Copy copy) throws FsException, IOException {
+    public boolean needs(CopyLocation.Part place, Copy copy) throws FsException, IOException {
         return named.needs(place) || isNeeded(copy);
     }
 
     /** Returns a text with a space at its end, by which places are sorted. */
-    public static String key(Place.Part place) {
+    public static String key(CopyLocation.Part place) {
         return StateNeeds.key(place.object(), place.offset());
     }
 
@@ -139,13 +139,13 @@ public final class Sweep {
     }
 
     private void pack(ObjectStorage.Info pack, boolean hasMoved) throws FsException, IOException {
-        List<Place> index = index(pack);
+        List<CopyLocation> index = index(pack);
         if (index == null) {
             return;
         }
         long waitingBefore = waiting;
-        List<Place> needed = new ArrayList<>();
-        for (Place place : index) {
+        List<CopyLocation> needed = new ArrayList<>();
+        for (CopyLocation place : index) {
             ObjectName name = place.name();
             if (named.needs(Objects.requireNonNull(place.in()))
                     || states.isLost(name)
@@ -160,19 +160,19 @@ public final class Sweep {
         }
         report.kept(needed.size());
         if (!pack.cold()) {
-            repacker.offer(new Repacker.Pack(pack, needed, index.size(), Repacker.bytes(index)), hasMoved);
+            repacker.offer(new PackShrinker.Pack(pack, needed, index.size(), PackShrinker.bytes(index)), hasMoved);
         }
     }
 
     /** No reader of contents whose list of moves is lost would find the note about this pack. */
-    private boolean givesUp(ObjectStorage.Info pack, List<Place> needed) throws FsException, IOException {
+    private boolean givesUp(ObjectStorage.Info pack, List<CopyLocation> needed) throws FsException, IOException {
         return needed.stream().noneMatch(place -> states.isLost(place.name()))
                 && full.givesUp(
                         pack, needed.stream().map(place -> place.name().ino()).toList());
     }
 
     /** Null if there is none; the pack is decided then. */
-    private @Nullable List<Place> index(ObjectStorage.Info pack) throws FsException, IOException {
+    private @Nullable List<CopyLocation> index(ObjectStorage.Info pack) throws FsException, IOException {
         try {
             return PackIndex.read(store.storage(), pack);
         } catch (ColdObjectException | DamagedObjectException e) {

@@ -9,7 +9,7 @@ import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -105,9 +105,9 @@ final class UnindexedPacks implements AutoCloseable {
     }
 
     private void add(@Nullable ArchiveRecord record) throws IOException {
-        Place.Part in = record == null ? null : record.place().in();
+        CopyLocation.Part in = record == null ? null : record.place().in();
         if (in != null && in.isInPack()) {
-            for (Place.Part part : chains.from(in)) {
+            for (CopyLocation.Part part : chains.from(in)) {
                 recorded.add(part.object() + " ");
             }
         }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
@@ -38,18 +38,24 @@ import org.scoutfs.libc.NameText;
  * @param earlierSum the {@link GivenSum} of the file if that is of an earlier version; else empty
  */
 public record ArchiveRecord(
-        long store, Place place, long size, Timespec mtime, long archivedSeconds, String sha256, String earlierSum) {
+        long store,
+        CopyLocation place,
+        long size,
+        Timespec mtime,
+        long archivedSeconds,
+        String sha256,
+        String earlierSum) {
     private static final String INTERIM = ".interim";
     private static final Pattern RECORD_NAME =
             Pattern.compile(Pattern.quote(ArchiveStore.RECORD) + "(\\.\\p{XDigit}{16})?");
 
     /** Without a sum. */
-    public ArchiveRecord(long store, Place place, long size, Timespec mtime, long archivedSeconds) {
+    public ArchiveRecord(long store, CopyLocation place, long size, Timespec mtime, long archivedSeconds) {
         this(store, place, size, mtime, archivedSeconds, "", "");
     }
 
     /** Of contents that were put into a store just now. */
-    public ArchiveRecord(ArchiveStore store, Place place, VolumeFile.State state, HostClock clock) {
+    public ArchiveRecord(ArchiveStore store, CopyLocation place, VolumeFile.State state, HostClock clock) {
         this(store.id(), place, state.size(), state.mtime(), clock.wallTime().seconds());
     }
 
@@ -177,7 +183,7 @@ public record ArchiveRecord(
     }
 
     public String text() {
-        Place.Part in = place.in();
+        CopyLocation.Part in = place.in();
         return String.format(
                 Locale.ROOT,
                 "v=1 store=%s object=%s size=%d mtime=%d.%09d archived=%d%s%s%s",
@@ -214,7 +220,7 @@ public record ArchiveRecord(
             String[] mtime = words.getOrDefault("mtime", "").split("\\.", -1);
             return new ArchiveRecord(
                     HexFormat.fromHexDigitsToLong(words.getOrDefault("store", "")),
-                    new Place(object, in == null ? null : Place.Part.parse(in)),
+                    new CopyLocation(object, in == null ? null : CopyLocation.Part.parse(in)),
                     Long.parseLong(words.getOrDefault("size", "")),
                     new Timespec(Long.parseLong(mtime[0]), Integer.parseInt(mtime[1])),
                     Long.parseLong(words.getOrDefault("archived", "")),
@@ -226,7 +232,7 @@ public record ArchiveRecord(
     }
 
     /** The same contents at another place. */
-    public ArchiveRecord at(Place other) {
+    public ArchiveRecord at(CopyLocation other) {
         return new ArchiveRecord(store, other, size, mtime, archivedSeconds, sha256, earlierSum);
     }
 

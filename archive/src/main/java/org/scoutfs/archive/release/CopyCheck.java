@@ -16,8 +16,8 @@ import org.scoutfs.archive.record.FileComparison;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.Copy;
@@ -144,9 +144,9 @@ final class CopyCheck {
     }
 
     /** Makes the object of the storage durable that has some contents. */
-    Inspected durable(ArchiveStore store, Place place) throws IOException {
+    Inspected durable(ArchiveStore store, CopyLocation place) throws IOException {
         Inspected known = last.get(store);
-        Place.Part part = place.in();
+        CopyLocation.Part part = place.in();
         if (known != null
                 && part != null
                 && part.isInPack()

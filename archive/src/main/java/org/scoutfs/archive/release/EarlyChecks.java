@@ -12,8 +12,8 @@ import java.util.Set;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveContext;
@@ -88,7 +88,7 @@ final class EarlyChecks {
 
     private void checkSmall(ArchiveContext context, CopyCheck check, List<FileStatus> files) throws FsException {
         for (ArchiveStore store : context.stores().all()) {
-            List<Place> places = files.stream()
+            List<CopyLocation> places = files.stream()
                     .filter(file -> isEarly(context, file, store))
                     .map(file -> Objects.requireNonNull(file.current(store)).place())
                     .toList();
@@ -122,8 +122,8 @@ final class EarlyChecks {
                     || !pack.object().name().equals(group.places().getLast().object())) {
                 return;
             }
-            List<Place> unread = new ArrayList<>();
-            for (Place place : group.places()) {
+            List<CopyLocation> unread = new ArrayList<>();
+            for (CopyLocation place : group.places()) {
                 if (check.needsReading(new Copy(store, place), 0, pack)) {
                     unread.add(place);
                 } else {

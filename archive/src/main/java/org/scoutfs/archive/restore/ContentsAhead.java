@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.CopyAccess;
@@ -35,11 +35,11 @@ public final class ContentsAhead implements AutoCloseable {
 
     /** Files in one pack, or one file with an object of its own. */
     private static final class Step {
-        final Place first;
+        final CopyLocation first;
         final Map<Long, List<Copy>> files = new LinkedHashMap<>();
         long bytes;
 
-        Step(Place first) {
+        Step(CopyLocation first) {
             this.first = first;
         }
     }
@@ -59,7 +59,7 @@ public final class ContentsAhead implements AutoCloseable {
         if (copies.isEmpty() || size > ArchiveStore.PART_BYTES) {
             return;
         }
-        Place place = copies.getFirst().place();
+        CopyLocation place = copies.getFirst().place();
         Step last = steps.isEmpty() ? null : steps.getLast();
         if (last == null
                 || !last.first.object().equals(place.object())

@@ -18,8 +18,8 @@ import org.scoutfs.archive.retire.NeededCopies.Needed;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.Copy;
@@ -44,7 +44,7 @@ final class CopyTransfers {
     private final Map<Long, FileFacts> files;
 
     /** The heir's small copies that were read together, and are sound. */
-    private final Set<Place> sound = new HashSet<>();
+    private final Set<CopyLocation> sound = new HashSet<>();
 
     private final Set<String> presentPacks = ConcurrentHashMap.newKeySet();
 
@@ -55,7 +55,7 @@ final class CopyTransfers {
     record Found(ArchiveRecord record) implements Outcome {}
 
     /** The heir has got an object for it, which was read back. */
-    record Written(Place place) implements Outcome {}
+    record Written(CopyLocation place) implements Outcome {}
 
     /** It was read, and goes into a pack. */
     record Small(PackWriter.Encoded object) implements Outcome {}
@@ -79,7 +79,7 @@ final class CopyTransfers {
         this.heir = heir;
         this.listed = listed;
         this.files = files;
-        List<Place> places = copies.stream()
+        List<CopyLocation> places = copies.stream()
                 .filter(copy -> !listed.containsKey(Inheritance.key(copy.record())))
                 .flatMap(copy -> copy.twins().stream())
                 .map(ArchiveRecord::place)
@@ -115,7 +115,7 @@ final class CopyTransfers {
     }
 
     /** @param wasRead whether this or an earlier run has read it back already */
-    private boolean isSound(Place place, boolean wasRead) throws IOException {
+    private boolean isSound(CopyLocation place, boolean wasRead) throws IOException {
         try {
             if (sound.contains(place) || wasRead && presentPacks.contains(place.object())) {
                 return true;
@@ -132,7 +132,7 @@ final class CopyTransfers {
         }
     }
 
-    private void readBack(Place place) throws IOException {
+    private void readBack(CopyLocation place) throws IOException {
         try (StoredObject object = heir.open(place)) {
             object.readAll();
         } catch (ColdObjectException e) {
@@ -142,7 +142,7 @@ final class CopyTransfers {
 
     private Outcome copy(Needed needed, @Nullable FileFacts file) throws IOException {
         ArchiveRecord record = needed.record();
-        Place place;
+        CopyLocation place;
         try (CopyReader source = open(needed, file)) {
             if (heir.isPacked() && record.size() <= PackWriter.FILE_BYTES) {
                 return readSmall(record, source);

@@ -21,10 +21,10 @@ import org.scoutfs.archive.retire.NeededCopies.Needed;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.GivenUpObjectException;
 import org.scoutfs.archive.store.MissingObjectException;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.Inheritance;
@@ -183,7 +183,7 @@ final class InheritedCopies {
         group.list.remove(key);
         switch (outcome) {
             case CopyTransfers.Found(ArchiveRecord record) -> group.list.put(key, record);
-            case CopyTransfers.Written(Place place) -> written(key, inHeir(copy.record(), place), group);
+            case CopyTransfers.Written(CopyLocation place) -> written(key, inHeir(copy.record(), place), group);
             case CopyTransfers.Small(PackWriter.Encoded object) -> addToPack(copy.record(), object, group);
             case CopyTransfers.Unreadable(IOException why) -> unreadable(copy, why);
             case CopyTransfers.Postponed _ -> cold++;
@@ -205,7 +205,7 @@ final class InheritedCopies {
         }
         group.pack.finish();
         group.close();
-        List<Place> places =
+        List<CopyLocation> places =
                 group.packed.values().stream().map(ArchiveRecord::place).toList();
         heir.makeDurable(heir.inspect(places.getLast()));
         try {
@@ -217,7 +217,7 @@ final class InheritedCopies {
         group.packed.clear();
     }
 
-    private ArchiveRecord inHeir(ArchiveRecord record, Place place) {
+    private ArchiveRecord inHeir(ArchiveRecord record, CopyLocation place) {
         return new ArchiveRecord(
                 heir.id(),
                 place,

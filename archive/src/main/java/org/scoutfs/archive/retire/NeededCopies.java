@@ -16,7 +16,7 @@ import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.volume.ChangeIndex;
@@ -47,7 +47,7 @@ final class NeededCopies implements AutoCloseable {
      * @param twins what the heir had of the same contents at some time
      * @param kept false if only the states of other stores name it, for which the prune of this one keeps nothing
      */
-    record Needed(ArchiveRecord record, Set<Place> places, Set<ArchiveRecord> twins, boolean kept) {}
+    record Needed(ArchiveRecord record, Set<CopyLocation> places, Set<ArchiveRecord> twins, boolean kept) {}
 
     /** Takes the copies of one group of inodes. */
     @FunctionalInterface

@@ -16,12 +16,12 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
-import org.scoutfs.archive.report.Tasks;
-import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.threads.Tasks;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.value.ByteSizes;
@@ -36,7 +36,7 @@ public final class BulkStage implements AutoCloseable {
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
-    private static final RecallQueue.Places PLACES = new RecallQueue.Places(0, 32);
+    private static final RecallQueue.Capacity PLACES = new RecallQueue.Capacity(0, 32);
     private static final int MAX_ROUNDS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -64,7 +64,7 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
                 seconds);
     }
 
-    public @Nullable Place placeIn(ArchiveStore store) {
+    public @Nullable CopyLocation placeIn(ArchiveStore store) {
         for (Copy copy : copies) {
             if (copy.store().id() == store.id()) {
                 return copy.place();

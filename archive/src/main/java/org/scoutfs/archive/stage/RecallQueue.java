@@ -55,7 +55,7 @@ public final class RecallQueue {
     private final Recaller aheadRecaller;
 
     private final Executor threads;
-    private final Places places;
+    private final Capacity places;
     private final RecallLane loading;
     private final Map<Priority, Backoff<Long>> retries;
 
@@ -91,7 +91,7 @@ public final class RecallQueue {
     }
 
     /** How many pieces run in the lane of one store at most. Read-ahead has as many places as requests. */
-    public record Places(int programs, int requests) {
+    public record Capacity(int programs, int requests) {
         /** Returns how many threads the queue can keep busy. */
         public int threads(StoreSet stores) {
             return (programs + 2 * requests) * Math.max(1, stores.all().size());
@@ -125,10 +125,10 @@ public final class RecallQueue {
     private record Running(Queued queued, Lane lane, StoreLink.@Nullable Slot slot) {}
 
     /**
-     * @param threads has {@link Places#threads}
+     * @param threads has {@link Capacity#threads}
      * @param loading takes the requested files whose media this process can load
      */
-    public RecallQueue(Staging staging, Executor threads, Places places, RecallLane loading) {
+    public RecallQueue(Staging staging, Executor threads, Capacity places, RecallLane loading) {
         this.staging = staging;
         this.stores = staging.stores();
         this.recaller = new Recaller(staging);

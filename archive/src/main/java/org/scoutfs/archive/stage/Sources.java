@@ -12,8 +12,8 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.CopyAccess;
@@ -157,12 +157,12 @@ public final class Sources {
      *
      * @throws DamagedObjectException if no record says
      */
-    public Place find(long ino, VolumeFile file, OfflineContents contents, ArchiveStore store)
+    public CopyLocation find(long ino, VolumeFile file, OfflineContents contents, ArchiveStore store)
             throws IOException, FsException {
         return find(ino, file, contents, store, ArchiveRecord.of(ino, file, store));
     }
 
-    private Place find(
+    private CopyLocation find(
             long ino, VolumeFile file, OfflineContents contents, ArchiveStore store, @Nullable ArchiveRecord record)
             throws IOException, FsException {
         if (record != null && record.version() == contents.version()) {
@@ -172,10 +172,10 @@ public final class Sources {
         for (ArchiveStore other : namedByDigest ? stores.all() : List.<ArchiveStore>of()) {
             ArchiveRecord theirs = ArchiveRecord.of(ino, file, other);
             if (theirs != null && theirs.version() == contents.version()) {
-                return new Place(theirs.object(), null);
+                return new CopyLocation(theirs.object(), null);
             }
         }
-        Place vouched = acceptsOlder ? store.search(ino, contents.version()) : null;
+        CopyLocation vouched = acceptsOlder ? store.search(ino, contents.version()) : null;
         if (vouched != null) {
             return vouched;
         }

@@ -89,7 +89,7 @@ public final class Leases {
         if (found != null && !found.isFree() && !isOwnAndLost(name, found) && !isDead(name, found, asked)) {
             return null;
         }
-        LockText mine = new LockText(Long.toHexString(random.nextNonZeroLong()), 1, ProcessMark.ofThis());
+        LockText mine = new LockText(Long.toHexString(random.nextNonZeroLong()), 1, ProcessIdentity.ofThis());
         String before = found == null ? null : found.tag();
         long begin = clock.nanoTime();
         String tag = replace(name, mine, before);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the temporary files that killed processes were writing. Agents and commands write at the same time, so the
- * name of each file begins with the {@link ProcessMark} of its writer: {@code pBOOT=NAMESPACE_PID_START_}.
+ * name of each file begins with the {@link ProcessIdentity} of its writer: {@code pBOOT=NAMESPACE_PID_START_}.
  *
  * <ul>
  *   <li>The file of a process of this host goes as soon as that process has ended, and never before.
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Leftovers {
     public static final long OTHERS_SECONDS = 3600;
 
-    private static final String PREFIX = prefix(ProcessMark.ofThis());
+    private static final String PREFIX = prefix(ProcessIdentity.ofThis());
 
     private Leftovers() {}
 
@@ -34,17 +34,17 @@ public final class Leftovers {
         return PREFIX;
     }
 
-    private static String prefix(@Nullable ProcessMark writer) {
+    private static String prefix(@Nullable ProcessIdentity writer) {
         return writer == null ? "" : "p" + writer.text().replace('/', '=').replace(' ', '_') + "_";
     }
 
     /** Returns null if the name does not tell. */
-    private static @Nullable ProcessMark writer(Path temporary) {
+    private static @Nullable ProcessIdentity writer(Path temporary) {
         String name = temporary.getFileName().toString();
         int end = name.lastIndexOf('_');
         return end < 1
                 ? null
-                : ProcessMark.parse(name.substring(1, end).replace('=', '/').replace('_', ' '));
+                : ProcessIdentity.parse(name.substring(1, end).replace('=', '/').replace('_', ' '));
     }
 
     /**
@@ -56,7 +56,7 @@ public final class Leftovers {
         long freed = 0;
         for (Path path : temporaries) {
             try {
-                ProcessMark writer = writer(path);
+                ProcessIdentity writer = writer(path);
                 boolean dead;
                 if (writer != null && writer.isOfThisHost()) {
                     dead = writer.hasEnded();

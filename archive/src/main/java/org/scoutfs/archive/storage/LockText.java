@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param process null if nobody has the lock, or it is not known
  */
-record LockText(String holder, long turn, @Nullable ProcessMark process) {
+record LockText(String holder, long turn, @Nullable ProcessIdentity process) {
     private static final String MARK = "scoutfs-lock 1";
     private static final String NONE = "none";
 
@@ -49,6 +49,6 @@ record LockText(String holder, long turn, @Nullable ProcessMark process) {
         return new LockText(
                 values.getOrDefault("holder", ""),
                 turn.matches("[0-9]{1,18}") ? Long.parseLong(turn) : 0,
-                process == null ? null : ProcessMark.parse(process));
+                process == null ? null : ProcessIdentity.parse(process));
     }
 }

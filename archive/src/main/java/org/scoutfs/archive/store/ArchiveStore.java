@@ -38,10 +38,10 @@ public final class ArchiveStore implements AutoCloseable {
     public static final int PART_BYTES = 4 << 20;
 
     /** The latest version of stores in directories and buckets. */
-    public static final int VERSION = StoreMark.BLOCKS;
+    public static final int VERSION = StoreHeader.BLOCKS;
 
     /** The first version in which contents may have {@linkplain MovedObjects moved}. */
-    public static final int MOVES_VERSION = StoreMark.CURRENT;
+    public static final int MOVES_VERSION = StoreHeader.CURRENT;
 
     /** In stores of version 1 and 2. Later ones add their id, so that a file can be in several. */
     public static final String RECORD = "scoutfs.hide.archive";
@@ -65,7 +65,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final DamageNotes damage;
     private final Reserve reserve;
     private final Lock markLock = new ReentrantLock();
-    private volatile StoreMark mark;
+    private volatile StoreHeader mark;
 
     /** Opens the place that a mark names for the contents. */
     @FunctionalInterface
@@ -73,7 +73,7 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage places, StoreMark mark, String process, Reserve reserve, StoreLinks links) {
+    private ArchiveStore(ObjectStorage places, StoreHeader mark, String process, Reserve reserve, StoreLinks links) {
         this.links = links;
         this.storage = new CountedStorage(places, activity, links);
         this.directories = places instanceof SplitStorage split
@@ -88,11 +88,11 @@ public final class ArchiveStore implements AutoCloseable {
         this.statuses = new AgentStatuses(storage, uses, List.of(reads, staged.times()));
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
-        this.kind = mark.version() == StoreMark.TAPE ? kind(mark.version()) : null;
+        this.kind = mark.version() == StoreHeader.TAPE ? kind(mark.version()) : null;
         this.reserve = kind == null ? reserve : Reserve.NONE;
         if (kind != null) {
             this.layout = kind.open(storage, mark.id());
-        } else if (mark.version() < StoreMark.PACKED && root != null) {
+        } else if (mark.version() < StoreHeader.PACKED && root != null) {
             this.layout = new FileLayout(
                     storage,
                     root,
@@ -148,7 +148,7 @@ public final class ArchiveStore implements AutoCloseable {
             StoreLinks links,
             Function<ObjectStorage, Reserve> reserves)
             throws IOException {
-        StoreMark mark = StoreMark.read(storage);
+        StoreHeader mark = StoreHeader.read(storage);
         ObjectStorage contents = mark.contents().isEmpty() ? storage : places.open(mark.contents());
         ObjectStorage whole = mark.contents().isEmpty() ? storage : new SplitStorage(storage, contents);
         return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents), links);
@@ -156,7 +156,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** For questions about a store: contents that are in another place cannot be reached. */
     public static ArchiveStore openControl(ObjectStorage storage, long process) throws IOException {
-        StoreMark mark = StoreMark.read(storage);
+        StoreHeader mark = StoreHeader.read(storage);
         return new ArchiveStore(
                 storage,
                 mark,
@@ -238,7 +238,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws IOException if it is not, or does not answer
      */
     public void checkPresent() throws IOException {
-        StoreMark now = StoreMark.read(storage);
+        StoreHeader now = StoreHeader.read(storage);
         if (now.id() != mark.id() || now.fsid() != mark.fsid() && !now.readers().contains(mark.fsid())) {
             throw new IOException(location() + " is another store now");
         }
@@ -250,7 +250,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** @throws StoreGivenAwayException if it was given to another volume since it was opened */
     public void checkOwner() throws IOException {
-        StoreMark now = StoreMark.read(storage);
+        StoreHeader now = StoreHeader.read(storage);
         if (now.id() != mark.id()) {
             throw new IOException(location() + " is another store now");
         }
@@ -355,7 +355,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @param source any sound copy of the same contents
      * @return false if the source has other contents, or another sound object has got that name
      */
-    public boolean rewrite(Place place, StoredObject source) throws IOException {
+    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
         return !place.isInPack() && layout.rewrite(place, source);
     }
 
@@ -365,7 +365,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @param sound the objects that belong at these places
      * @return false if the pack is gone, and an agent runs that would not find them in another one
      */
-    public boolean rewrite(Map<Place, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
+    public boolean rewrite(Map<CopyLocation, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
         return new PackRepair(this, sound).run(nowSeconds);
     }
 
@@ -391,17 +391,18 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** From here on agents that do not know that version refuse the store, instead of taking objects for damaged. */
     public void raiseVersion(int version) throws IOException {
-        assert version < StoreMark.PACKED == mark.version() < StoreMark.PACKED : "version " + version + " of " + mark;
+        assert version < StoreHeader.PACKED == mark.version() < StoreHeader.PACKED
+                : "version " + version + " of " + mark;
         if (mark.version() < version) {
             // Another process may have raised it further.
             change(now -> now.withVersion(Math.max(version, now.version())));
         }
     }
 
-    private void change(UnaryOperator<StoreMark> change) throws IOException {
+    private void change(UnaryOperator<StoreHeader> change) throws IOException {
         markLock.lock();
         try {
-            StoreMark next = change.apply(StoreMark.read(storage));
+            StoreHeader next = change.apply(StoreHeader.read(storage));
             next.write(storage);
             mark = next;
         } finally {
@@ -431,23 +432,23 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws ObjectException if it is missing, damaged, unreadable or cold; so may reads of it
      * @throws IOException if the store does not answer
      */
-    public StoredObject open(Place place) throws IOException {
+    public StoredObject open(CopyLocation place) throws IOException {
         return open(place, layout::open);
     }
 
     /** As {@link #open(Place)}, to compare with its checksums: those of a large object come without reading it. */
-    public StoredObject openTable(Place place) throws IOException {
+    public StoredObject openTable(CopyLocation place) throws IOException {
         return open(place, layout::openTable);
     }
 
     /** Opens the bytes of an object. */
     @FunctionalInterface
     public interface Opener {
-        ObjectBytes open(Place place) throws IOException;
+        ObjectBytes open(CopyLocation place) throws IOException;
     }
 
     /** As {@link #open(Place)}, with another call of the {@link #layout}. */
-    public StoredObject open(Place place, Opener opener) throws IOException {
+    public StoredObject open(CopyLocation place, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
             bytes = opener.open(place);
@@ -470,7 +471,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws DamagedObjectException if it is missing, or has another length than was written
      * @throws RewrittenObjectException if it is cold and has another checksum
      */
-    public ObjectStorage.Info inspect(Place place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         try {
             return layout.inspect(place);
         } catch (IOException e) {
@@ -479,7 +480,7 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /** @throws ObjectException if the medium with some contents has failed, and is not to have the only copy */
-    public void requireTrusted(Place place) throws IOException {
+    public void requireTrusted(CopyLocation place) throws IOException {
         try {
             layout.requireTrusted(place);
         } catch (IOException e) {
@@ -496,7 +497,7 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    private String where(Place place) {
+    private String where(CopyLocation place) {
         return location() + "/" + place.object();
     }
 
@@ -513,8 +514,8 @@ public final class ArchiveStore implements AutoCloseable {
      * The latest object with the number and version of a file; null if there is none. That is a guess, since both come
      * again with other contents: only for an administrator who vouches for it. All packs may be searched.
      */
-    public @Nullable Place search(long ino, long version) throws IOException {
-        Place found = layout.search(ino, version);
+    public @Nullable CopyLocation search(long ino, long version) throws IOException {
+        CopyLocation found = layout.search(ino, version);
         if (found == null) {
             checkPresent();
         }

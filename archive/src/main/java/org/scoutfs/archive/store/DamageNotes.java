@@ -31,7 +31,7 @@ public final class DamageNotes {
     /**
      * One damaged copy.
      *
-     * @param place as {@link Place#toString}
+     * @param place as {@link CopyLocation#toString}
      * @param text the file's path, and what is wrong
      */
     public record Note(long ino, String place, String text) {}

@@ -31,7 +31,7 @@ import org.scoutfs.libc.NameText;
 final class FileLayout implements Layout {
     /**
      * From so many bytes of holes on an object leaves them out. Below, the digests of holes are not worth that agents
-     * before {@link StoreMark#SPARSE} can no longer use the store, and that contents cannot be had without this
+     * before {@link StoreHeader#SPARSE} can no longer use the store, and that contents cannot be had without this
      * program.
      */
     static final long SPARSE_FROM_BYTES = 256L << 30;
@@ -95,20 +95,20 @@ final class FileLayout implements Layout {
     public ObjectWriter write(FileVersion file) throws IOException {
         Path temporary =
                 root.resolve("tmp").resolve(Leftovers.prefix() + process + ".o" + temporaries.incrementAndGet());
-        boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES && versions.raiseTo(StoreMark.SPARSE);
+        boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES && versions.raiseTo(StoreHeader.SPARSE);
         return new ObjectWriter(
                 file, sparse ? Form.SPARSE : Form.FULL, activity.call(() -> new Target(temporary)), reserve);
     }
 
     @Override
-    public boolean rewrite(Place place, StoredObject source) throws IOException {
+    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
         try (ObjectWriter writer = write(FileVersion.of(place.name(), source))) {
             return writer.addAll(source, () -> false) && writer.finishAs(place.name());
         }
     }
 
     @Override
-    public ObjectBytes open(Place place) throws IOException {
+    public ObjectBytes open(CopyLocation place) throws IOException {
         Path path = path(place.name());
         try {
             return new Contents(
@@ -118,12 +118,12 @@ final class FileLayout implements Layout {
         }
     }
 
-    private DamagedObjectException missing(Place place) throws IOException {
+    private DamagedObjectException missing(CopyLocation place) throws IOException {
         return new GivenUpObjects(storage).whyMissing(place);
     }
 
     @Override
-    public ObjectStorage.Info inspect(Place place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         ObjectStorage.Info info = storage.info(object(place.name()));
         if (info == null) {
             throw missing(place);
@@ -132,7 +132,7 @@ final class FileLayout implements Layout {
     }
 
     @Override
-    public @Nullable Place search(long ino, long version) throws IOException {
+    public @Nullable CopyLocation search(long ino, long version) throws IOException {
         String glob = ObjectName.prefix(ino, version) + "*";
         ObjectName latest = null;
         long latestMillis = GONE;
@@ -145,7 +145,7 @@ final class FileLayout implements Layout {
                     latestMillis = millis;
                 }
             }
-            return latest == null ? null : new Place(latest, null);
+            return latest == null ? null : new CopyLocation(latest, null);
         } catch (NoSuchFileException e) {
             return null;
         }
@@ -199,7 +199,7 @@ final class FileLayout implements Layout {
         }
 
         @Override
-        public Place finish(ObjectName name, byte[] table) throws IOException {
+        public CopyLocation finish(ObjectName name, byte[] table) throws IOException {
             if (channel.size() < length) {
                 // The footer ends with zeros, which were left out.
                 writeFully(ByteBuffer.allocate(1), length - 1);
@@ -210,7 +210,7 @@ final class FileLayout implements Layout {
             Durable.makeFolder(path.getParent(), objects());
             Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             Durable.syncFolder(path.getParent());
-            return new Place(name, null);
+            return new CopyLocation(name, null);
         }
 
         @Override

@@ -42,8 +42,8 @@ public final class GivenUpObjects {
     }
 
     /** Returns the failure for contents whose object is not in the storage, and that no list of moves leads on from. */
-    public DamagedObjectException whyMissing(Place place) throws IOException {
-        Place.Part part = place.in();
+    public DamagedObjectException whyMissing(CopyLocation place) throws IOException {
+        CopyLocation.Part part = place.in();
         String where = storage.location() + "/" + (part == null ? place.object() : part);
         if (storage.info(note(place.object())) != null) {
             return new GivenUpObjectException(where);

@@ -23,15 +23,15 @@ public interface Layout {
      * @param source has the same contents
      * @return false if that cannot be done
      */
-    default boolean rewrite(Place place, StoredObject source) throws IOException {
+    default boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
         return false;
     }
 
     /** Reads nothing yet, or throws {@link DamagedObjectException} if the object is missing. */
-    ObjectBytes open(Place place) throws IOException;
+    ObjectBytes open(CopyLocation place) throws IOException;
 
     /** As {@link #open}, with the table from a copy that needs no restore where there is one. */
-    default ObjectBytes openTable(Place place) throws IOException {
+    default ObjectBytes openTable(CopyLocation place) throws IOException {
         return open(place);
     }
 
@@ -41,10 +41,10 @@ public interface Layout {
      * @throws DamagedObjectException if it is missing, or is not what was written as far as that shows without reading
      * @throws RewrittenObjectException if it is cold and has another checksum
      */
-    ObjectStorage.Info inspect(Place place) throws IOException;
+    ObjectStorage.Info inspect(CopyLocation place) throws IOException;
 
     /** @throws org.scoutfs.archive.storage.RejectedObjectException if its medium is not to have the only copy */
-    default void requireTrusted(Place place) throws IOException {}
+    default void requireTrusted(CopyLocation place) throws IOException {}
 
     /** Whether the contents are on media that only the agent with the drives can read and write. */
     default boolean needsDrives() {
@@ -57,7 +57,7 @@ public interface Layout {
     }
 
     /** Returns the state of the medium with some contents, as the store has it now. */
-    default MediumState mediumState(Place place) throws IOException {
+    default MediumState mediumState(CopyLocation place) throws IOException {
         return MediumState.TRUSTED;
     }
 
@@ -67,17 +67,17 @@ public interface Layout {
     }
 
     /** As {@link #open}, for contents that no file of the volume names, so that staging cannot load them. */
-    default ObjectBytes openEarlier(Place place) throws IOException {
+    default ObjectBytes openEarlier(CopyLocation place) throws IOException {
         return open(place);
     }
 
     /** Has contents loaded for {@link #openEarlier}. */
-    default void loadEarlier(Place place) throws IOException {}
+    default void loadEarlier(CopyLocation place) throws IOException {}
 
     /** Drops what it remembers of the store, which another process may have changed. */
     default void forget() {}
 
     /** The latest object with the number and version of a file, whatever its contents; null if there is none. */
     @Nullable
-    Place search(long ino, long version) throws IOException;
+    CopyLocation search(long ino, long version) throws IOException;
 }

@@ -32,7 +32,7 @@ public final class MovedObjects {
     private final ObjectStorage storage;
 
     /** The list that was read last: neighbours in a pack are asked for together. */
-    private volatile Map.Entry<String, Map<Long, Place.Part>> last = Map.entry("", Map.of());
+    private volatile Map.Entry<String, Map<Long, CopyLocation.Part>> last = Map.entry("", Map.of());
 
     /**
      * Some contents on their way through the lists.
@@ -40,7 +40,7 @@ public final class MovedObjects {
      * @param named the place that a record has
      * @param now the place to which the lists have led so far
      */
-    public record Located(Place named, Place now) {}
+    public record Located(CopyLocation named, CopyLocation now) {}
 
     /** Does something with contents that are expected in one object of the storage. */
     @FunctionalInterface
@@ -54,7 +54,7 @@ public final class MovedObjects {
     }
 
     /** @param places by the offsets in the pack */
-    public void write(String pack, SortedMap<Long, Place.Part> places) throws IOException {
+    public void write(String pack, SortedMap<Long, CopyLocation.Part> places) throws IOException {
         StringBuilder text = new StringBuilder();
         places.forEach(
                 (offset, to) -> text.append(offset).append(' ').append(to).append('\n'));
@@ -68,8 +68,8 @@ public final class MovedObjects {
     }
 
     /** Adds lines to the list of a pack that is gone, or replaces them. Returns whether the list has changed. */
-    public boolean amend(String pack, SortedMap<Long, Place.Part> places) throws IOException {
-        SortedMap<Long, Place.Part> all = read(pack);
+    public boolean amend(String pack, SortedMap<Long, CopyLocation.Part> places) throws IOException {
+        SortedMap<Long, CopyLocation.Part> all = read(pack);
         if (all.entrySet().containsAll(places.entrySet())) {
             return false;
         }
@@ -79,19 +79,19 @@ public final class MovedObjects {
     }
 
     /** Is called before the pack is removed: makes the list durable, and returns whether it reads back as expected. */
-    public boolean confirm(String pack, SortedMap<Long, Place.Part> expected) throws IOException {
+    public boolean confirm(String pack, SortedMap<Long, CopyLocation.Part> expected) throws IOException {
         storage.makeDurable(PREFIX + pack);
         return read(pack).equals(expected);
     }
 
     /** By the offsets in the pack; empty if nothing has moved. */
-    public SortedMap<Long, Place.Part> read(String pack) throws IOException {
-        SortedMap<Long, Place.Part> places = new TreeMap<>();
+    public SortedMap<Long, CopyLocation.Part> read(String pack) throws IOException {
+        SortedMap<Long, CopyLocation.Part> places = new TreeMap<>();
         try {
             for (String line :
                     new String(storage.get(PREFIX + pack), US_ASCII).lines().toList()) {
                 Matcher words = LINE.matcher(line);
-                Place.Part to = words.matches() ? Place.Part.parse(words.group(2)) : null;
+                CopyLocation.Part to = words.matches() ? CopyLocation.Part.parse(words.group(2)) : null;
                 if (to != null) {
                     places.put(Long.parseLong(words.group(1)), to);
                 }
@@ -108,7 +108,7 @@ public final class MovedObjects {
      *
      * @return the contents that are nowhere, each with the last place at which it was sought
      */
-    public List<Located> follow(Collection<Place> places, Attempt attempt) throws IOException {
+    public List<Located> follow(Collection<CopyLocation> places, Attempt attempt) throws IOException {
         List<Located> lost = new ArrayList<>();
         List<Located> sought =
                 places.stream().map(place -> new Located(place, place)).toList();
@@ -118,13 +118,13 @@ public final class MovedObjects {
                 if (attempt.succeeds(together)) {
                     continue;
                 }
-                Map<Long, Place.Part> list = hops < MAX_HOPS ? listFor(together) : Map.of();
+                Map<Long, CopyLocation.Part> list = hops < MAX_HOPS ? listFor(together) : Map.of();
                 for (Located one : together) {
-                    Place.Part to = list.get(offset(one));
+                    CopyLocation.Part to = list.get(offset(one));
                     if (to == null) {
                         lost.add(one);
                     } else {
-                        movedOn.add(new Located(one.named, new Place(one.named.name(), to)));
+                        movedOn.add(new Located(one.named, new CopyLocation(one.named.name(), to)));
                     }
                 }
             }
@@ -144,21 +144,21 @@ public final class MovedObjects {
     }
 
     private static long offset(Located one) {
-        Place.Part part = one.now.in();
+        CopyLocation.Part part = one.now.in();
         return part == null ? 0 : part.offset();
     }
 
-    private Map<Long, Place.Part> listFor(List<Located> together) throws IOException {
-        Place first = together.getFirst().now;
+    private Map<Long, CopyLocation.Part> listFor(List<Located> together) throws IOException {
+        CopyLocation first = together.getFirst().now;
         if (!first.isInPack()) {
             return Map.of();
         }
-        Map.Entry<String, Map<Long, Place.Part>> known = last;
+        Map.Entry<String, Map<Long, CopyLocation.Part>> known = last;
         if (known.getKey().equals(first.object())
                 && together.stream().allMatch(one -> known.getValue().containsKey(offset(one)))) {
             return known.getValue();
         }
-        Map<Long, Place.Part> list = read(first.object());
+        Map<Long, CopyLocation.Part> list = read(first.object());
         last = Map.entry(first.object(), list);
         return list;
     }

@@ -19,7 +19,7 @@ import org.scoutfs.libc.NameText;
  */
 public record NewStore(long id, long fsid, boolean packs) {
     /** The object that makes a place a store. It is written last. */
-    public static final String MARK = StoreMark.NAME;
+    public static final String MARK = StoreHeader.NAME;
 
     /** A directory may be missing. */
     public void create(ObjectStorage storage) throws IOException {
@@ -39,7 +39,7 @@ public record NewStore(long id, long fsid, boolean packs) {
         requireEmpty(control);
         prepare(control);
         settings.write(control);
-        new StoreMark(StoreMark.TAPE, id, fsid, List.of(), false, "").write(control);
+        new StoreHeader(StoreHeader.TAPE, id, fsid, List.of(), false, "").write(control);
     }
 
     /** With the contents of files in another place than the control data. */
@@ -56,19 +56,19 @@ public record NewStore(long id, long fsid, boolean packs) {
         requireEmpty(contents);
         prepare(control);
         prepare(contents);
-        StoreMark mark = mark(contents.location());
+        StoreHeader mark = mark(contents.location());
         contents.put(mark.contentsMark(), new byte[0]);
         mark.write(control);
     }
 
-    private StoreMark mark(String contents) {
-        return new StoreMark(StoreMark.CURRENT, id, fsid, List.of(), packs, contents);
+    private StoreHeader mark(String contents) {
+        return new StoreHeader(StoreHeader.CURRENT, id, fsid, List.of(), packs, contents);
     }
 
     /** @throws IOException unless it is the mark of that tape store */
     public static void requireTapeMark(byte[] text, long id, String where) throws IOException {
-        StoreMark mark = StoreMark.parse(PastedText.strip(PastedText.decode(text)), where);
-        if (mark.version() != StoreMark.TAPE || mark.id() != id) {
+        StoreHeader mark = StoreHeader.parse(PastedText.strip(PastedText.decode(text)), where);
+        if (mark.version() != StoreHeader.TAPE || mark.id() != id) {
             throw new IOException(where + " is that of another store");
         }
     }
@@ -79,12 +79,12 @@ public record NewStore(long id, long fsid, boolean packs) {
         if (root == null) {
             storage.forEach("", object -> {
                 throw new PlaceInUseException(
-                        storage.info(StoreMark.NAME) != null
+                        storage.info(StoreHeader.NAME) != null
                                 ? storage.location() + " is an archive store already"
                                 : storage.location() + " holds " + object.name()
                                         + "; a new store needs an empty place");
             });
-        } else if (Files.exists(root.resolve(StoreMark.NAME))) {
+        } else if (Files.exists(root.resolve(StoreHeader.NAME))) {
             throw new PlaceInUseException(NameText.of(root) + " is an archive store already");
         } else if (Files.isDirectory(root)) {
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {

@@ -9,7 +9,7 @@ interface ObjectTarget extends AutoCloseable {
     void write(ByteBuffer bytes, long position) throws IOException;
 
     /** The object is complete, and ends with this table: makes it durable. */
-    Place finish(ObjectName name, byte[] table) throws IOException;
+    CopyLocation finish(ObjectName name, byte[] table) throws IOException;
 
     @Override
     void close() throws IOException;

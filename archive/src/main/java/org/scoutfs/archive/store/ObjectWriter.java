@@ -149,7 +149,7 @@ public final class ObjectWriter implements AutoCloseable {
     }
 
     /** Makes the object durable. */
-    public Place finish() throws IOException {
+    public CopyLocation finish() throws IOException {
         byte[] end = endTable();
         return finish(name(end), end);
     }
@@ -177,7 +177,7 @@ public final class ObjectWriter implements AutoCloseable {
                 file.ino(), file.version(), Digests.hex(Digests.sha256().digest(end)));
     }
 
-    private Place finish(ObjectName name, byte[] end) throws IOException {
+    private CopyLocation finish(ObjectName name, byte[] end) throws IOException {
         write(ByteBuffer.wrap(end));
         return target.finish(name, end);
     }

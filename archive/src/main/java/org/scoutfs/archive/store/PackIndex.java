@@ -35,11 +35,11 @@ public final class PackIndex {
 
     private PackIndex() {}
 
-    static byte[] encode(List<Place> objects) {
+    static byte[] encode(List<CopyLocation> objects) {
         ByteBuffer all =
                 ByteBuffer.allocate(objects.size() * ENTRY_BYTES + END_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        for (Place object : objects) {
-            Place.Part part = Objects.requireNonNull(object.in());
+        for (CopyLocation object : objects) {
+            CopyLocation.Part part = Objects.requireNonNull(object.in());
             all.putLong(object.name().ino())
                     .putLong(object.name().version())
                     .putLong(part.offset())
@@ -63,7 +63,7 @@ public final class PackIndex {
      * @throws DamagedObjectException if it has no sound index
      * @throws org.scoutfs.archive.storage.ColdObjectException if it is cold and there is no sound copy
      */
-    public static List<Place> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
+    public static List<CopyLocation> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         TableCopy copy = TableCopy.read(storage, pack.name());
         if (copy != null && copy.bytes() == pack.bytes()) {
             try {
@@ -76,14 +76,15 @@ public final class PackIndex {
     }
 
     /** As {@link #read}, without the copy. */
-    static List<Place> readFromPack(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
+    static List<CopyLocation> readFromPack(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         if (pack.cold()) {
             throw new ColdObjectException(pack.name(), 0, 0);
         }
         return decode(storage, pack, tail(storage, pack, (int) Math.min(pack.bytes(), READ_BYTES)));
     }
 
-    private static List<Place> decode(ObjectStorage storage, ObjectStorage.Info pack, byte[] known) throws IOException {
+    private static List<CopyLocation> decode(ObjectStorage storage, ObjectStorage.Info pack, byte[] known)
+            throws IOException {
         byte[] tail = known;
         ByteBuffer end = tail.length < END_BYTES
                 ? ByteBuffer.allocate(END_BYTES)
@@ -104,13 +105,13 @@ public final class PackIndex {
             throw damaged(storage, pack, "its index is damaged");
         }
         ByteBuffer entries = ByteBuffer.wrap(tail, from, bytes).slice().order(ByteOrder.LITTLE_ENDIAN);
-        List<Place> objects = new ArrayList<>((int) count);
+        List<CopyLocation> objects = new ArrayList<>((int) count);
         for (int at = 0; at < bytes; at += ENTRY_BYTES) {
             byte[] digest = new byte[Digests.BYTES];
             entries.get(at + 32, digest);
-            objects.add(new Place(
+            objects.add(new CopyLocation(
                     new ObjectName(entries.getLong(at), entries.getLong(at + 8), Digests.hex(digest)),
-                    new Place.Part(pack.name(), entries.getLong(at + 16), entries.getLong(at + 24))));
+                    new CopyLocation.Part(pack.name(), entries.getLong(at + 16), entries.getLong(at + 24))));
         }
         return objects;
     }

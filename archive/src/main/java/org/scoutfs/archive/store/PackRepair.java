@@ -21,12 +21,12 @@ final class PackRepair {
     private final SortedMap<Long, PackWriter.Encoded> copies = new TreeMap<>();
 
     /** @param sound by the places that records name, all of them in one pack */
-    PackRepair(ArchiveStore store, Map<Place, PackWriter.Encoded> sound) {
+    PackRepair(ArchiveStore store, Map<CopyLocation, PackWriter.Encoded> sound) {
         this.store = store;
         this.storage = store.storage();
         this.pack = sound.keySet().iterator().next().object();
         sound.forEach((place, copy) -> {
-            Place.Part part = Objects.requireNonNull(place.in());
+            CopyLocation.Part part = Objects.requireNonNull(place.in());
             if (!part.object().equals(pack)
                     || !copy.name().equals(place.name())
                     || copy.bytes().length != part.bytes()) {
@@ -43,10 +43,10 @@ final class PackRepair {
             overwrite(there);
             return true;
         }
-        if (!store.raiseUnlessUnknownToAnAgent(StoreMark.CURRENT)) {
+        if (!store.raiseUnlessUnknownToAnAgent(StoreHeader.CURRENT)) {
             return false;
         }
-        SortedMap<Long, Place.Part> moved = new TreeMap<>();
+        SortedMap<Long, CopyLocation.Part> moved = new TreeMap<>();
         try (PackWriter writer = store.newPack(nowSeconds)) {
             for (Map.Entry<Long, PackWriter.Encoded> copy : copies.entrySet()) {
                 moved.put(

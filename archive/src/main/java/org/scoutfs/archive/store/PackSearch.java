@@ -24,15 +24,15 @@ final class PackSearch {
 
     /** The latest one. */
     @Nullable
-    Place find(long ino, long version) throws IOException {
-        Place large = findLarge(ino, version);
+    CopyLocation find(long ino, long version) throws IOException {
+        CopyLocation large = findLarge(ino, version);
         if (large != null) {
             return large;
         }
         List<ObjectStorage.Info> packs = new ArrayList<>();
         storage.forEach(PackWriter.PREFIX, packs::add);
         for (ObjectStorage.Info pack : packs.reversed()) {
-            for (Place place : index(pack)) {
+            for (CopyLocation place : index(pack)) {
                 if (place.name().ino() == ino && place.name().version() == version) {
                     return place;
                 }
@@ -41,7 +41,7 @@ final class PackSearch {
         return null;
     }
 
-    private List<Place> index(ObjectStorage.Info pack) throws IOException {
+    private List<CopyLocation> index(ObjectStorage.Info pack) throws IOException {
         try {
             return PackIndex.read(storage, pack);
         } catch (ObjectException e) {
@@ -49,7 +49,7 @@ final class PackSearch {
         }
     }
 
-    private @Nullable Place findLarge(long ino, long version) throws IOException {
+    private @Nullable CopyLocation findLarge(long ino, long version) throws IOException {
         List<ObjectStorage.Info> objects = new ArrayList<>();
         storage.forEach(LargeName.folder(ino), object -> {
             LargeName name = LargeName.parse(object.name());

@@ -32,7 +32,7 @@ public final class PackWriter implements AutoCloseable {
     private final ObjectStorage storage;
     private final String name;
     private final ObjectStorage.Upload upload;
-    private final List<Place> objects = new ArrayList<>();
+    private final List<CopyLocation> objects = new ArrayList<>();
     private final Reserve reserve;
     private long written;
 
@@ -76,10 +76,10 @@ public final class PackWriter implements AutoCloseable {
     }
 
     /** @return where it will be */
-    public Place add(Encoded object) throws IOException {
+    public CopyLocation add(Encoded object) throws IOException {
         reserve.allow(object.bytes.length);
         upload.write(ByteBuffer.wrap(object.bytes));
-        Place place = new Place(object.name, new Place.Part(name, written, object.bytes.length));
+        CopyLocation place = new CopyLocation(object.name, new CopyLocation.Part(name, written, object.bytes.length));
         written += object.bytes.length;
         objects.add(place);
         return place;

@@ -76,7 +76,7 @@ final class PackedLayout implements Layout {
         Form plain = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
         long saved = (plain == Form.FULL ? file.size() : file.maxStoredBytes()) - file.dataBytes();
         boolean savesMuch = file.size() > PackWriter.FILE_BYTES && saved >= Math.max(MIN_SAVED_BYTES, file.dataBytes());
-        return savesMuch && versions.raiseTo(StoreMark.BLOCKS) ? Form.BLOCKS : plain;
+        return savesMuch && versions.raiseTo(StoreHeader.BLOCKS) ? Form.BLOCKS : plain;
     }
 
     /** A file may fill its holes while it is copied, so they are subtracted only where the size matters. */
@@ -90,8 +90,8 @@ final class PackedLayout implements Layout {
     }
 
     @Override
-    public boolean rewrite(Place place, StoredObject source) throws IOException {
-        Place.Part part = part(place);
+    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
+        CopyLocation.Part part = part(place);
         if (hasOtherContents(place)) {
             return false;
         }
@@ -103,13 +103,14 @@ final class PackedLayout implements Layout {
     }
 
     /** After an object was lost, a sound one with other contents may have got its name. A file may need that one. */
-    private boolean hasOtherContents(Place place) throws IOException {
+    private boolean hasOtherContents(CopyLocation place) throws IOException {
         ObjectStorage.Info there = storage.info(place.object());
         if (there == null) {
             return false;
         }
         try {
-            Place other = identify(there, place.name().ino(), place.name().version());
+            CopyLocation other =
+                    identify(there, place.name().ino(), place.name().version());
             if (other.equals(place)) {
                 return false;
             }
@@ -126,14 +127,14 @@ final class PackedLayout implements Layout {
     }
 
     /** Returns the place of an object of its own, with the name that its table gives it. */
-    Place identify(ObjectStorage.Info object, long ino, long version) throws IOException {
-        Place.Part part = new Place.Part(object.name(), 0, object.bytes());
-        return new Place(
-                StoredObject.name(open(new Place(new ObjectName(ino, version, ""), part)), ino, version), part);
+    CopyLocation identify(ObjectStorage.Info object, long ino, long version) throws IOException {
+        CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
+        return new CopyLocation(
+                StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
     }
 
-    private Place.Part part(Place place) throws DamagedObjectException {
-        Place.Part part = place.in();
+    private CopyLocation.Part part(CopyLocation place) throws DamagedObjectException {
+        CopyLocation.Part part = place.in();
         if (part == null) {
             throw new DamagedObjectException(
                     "the record of object " + place.name() + " does not say where it is in " + storage.location());
@@ -142,13 +143,13 @@ final class PackedLayout implements Layout {
     }
 
     @Override
-    public ObjectBytes open(Place place) throws IOException {
+    public ObjectBytes open(CopyLocation place) throws IOException {
         return new Contents(place);
     }
 
     @Override
-    public ObjectBytes openTable(Place place) throws IOException {
-        Place.Part part = part(place);
+    public ObjectBytes openTable(CopyLocation place) throws IOException {
+        CopyLocation.Part part = part(place);
         Contents contents = new Contents(place);
         TableCopy copy = part.isInPack() ? null : TableCopy.read(storage, part.object());
         if (copy != null && copy.isTableOf(place.name())) {
@@ -158,9 +159,9 @@ final class PackedLayout implements Layout {
     }
 
     @Override
-    public ObjectStorage.Info inspect(Place place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         List<ObjectStorage.Info> found = new ArrayList<>();
-        Place.Part part = part(follow(place, now -> {
+        CopyLocation.Part part = part(follow(place, now -> {
             ObjectStorage.Info info = storage.info(now.object());
             return info != null && found.add(info);
         }));
@@ -184,12 +185,12 @@ final class PackedLayout implements Layout {
     @FunctionalInterface
     private interface Attempt {
         /** Returns false if the object is missing. */
-        boolean succeeds(Place.Part part) throws IOException;
+        boolean succeeds(CopyLocation.Part part) throws IOException;
     }
 
     /** Returns the place at which the attempt has succeeded. */
-    private Place follow(Place place, Attempt attempt) throws IOException {
-        Place[] last = {place};
+    private CopyLocation follow(CopyLocation place, Attempt attempt) throws IOException {
+        CopyLocation[] last = {place};
         List<MovedObjects.Located> lost = moved.follow(List.of(place), together -> {
             last[0] = together.getFirst().now();
             return attempt.succeeds(part(last[0]));
@@ -200,12 +201,12 @@ final class PackedLayout implements Layout {
         return last[0];
     }
 
-    private DamagedObjectException damaged(Place.Part part, String how) {
+    private DamagedObjectException damaged(CopyLocation.Part part, String how) {
         return new DamagedObjectException("object " + storage.location() + "/" + part + " " + how);
     }
 
     @Override
-    public @Nullable Place search(long ino, long version) throws IOException {
+    public @Nullable CopyLocation search(long ino, long version) throws IOException {
         return new PackSearch(storage, this).find(ino, version);
     }
 
@@ -234,12 +235,12 @@ final class PackedLayout implements Layout {
         }
 
         @Override
-        public Place finish(ObjectName object, byte[] table) throws IOException {
+        public CopyLocation finish(ObjectName object, byte[] table) throws IOException {
             upload.finish();
             if (TableCopy.isKept(fileBytes, upload.checksum())) {
                 new TableCopy(written, upload.checksum(), table).write(storage, name);
             }
-            return new Place(object, new Place.Part(name, 0, written));
+            return new CopyLocation(object, new CopyLocation.Part(name, 0, written));
         }
 
         @Override
@@ -253,11 +254,11 @@ final class PackedLayout implements Layout {
         private static final int END_BYTES = 64 << 10;
 
         private final ObjectName name;
-        private volatile Place.Part part;
+        private volatile CopyLocation.Part part;
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
 
-        Contents(Place place) throws DamagedObjectException {
+        Contents(CopyLocation place) throws DamagedObjectException {
             this.name = place.name();
             this.part = part(place);
         }
@@ -298,7 +299,7 @@ final class PackedLayout implements Layout {
         }
 
         private void fetch(ByteBuffer to, long position) throws IOException {
-            part = part(follow(new Place(name, part), now -> {
+            part = part(follow(new CopyLocation(name, part), now -> {
                 try {
                     storage.read(now.object(), now.offset() + position, to);
                     return true;

@@ -60,7 +60,7 @@ public final class ReadTimes {
         this.storage = storage;
     }
 
-    private static String list(Place place) {
+    private static String list(CopyLocation place) {
         String object = place.object();
         return PREFIX
                 + (object.startsWith(PackWriter.PREFIX)
@@ -68,12 +68,12 @@ public final class ReadTimes {
                         : object.substring(0, Math.max(0, object.lastIndexOf('/'))));
     }
 
-    private static String digest(Place place) {
+    private static String digest(CopyLocation place) {
         return place.name().digest().substring(0, DIGEST_DIGITS);
     }
 
     /** Is kept in memory until {@link #write}. */
-    public void add(Place place, Times times) {
+    public void add(CopyLocation place, Times times) {
         unwritten
                 .computeIfAbsent(list(place), _ -> new TreeMap<>())
                 .merge(place.name().ino(), new Entry(digest(place), times), Entry::then);
@@ -103,7 +103,7 @@ public final class ReadTimes {
     }
 
     /** As it was written. */
-    public Times of(Place place) throws IOException {
+    public Times of(CopyLocation place) throws IOException {
         String name = list(place);
         Map<Long, Entry> list = cached.get(name);
         list = list == null ? read(name) : list;

@@ -23,7 +23,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
  *
  * @param places in the order of their bytes
  */
-public record SmallObjects(List<Place> places) {
+public record SmallObjects(List<CopyLocation> places) {
     /** Of one request, with the gaps. */
     public static final int MAX_BYTES = 8 << 20;
 
@@ -34,13 +34,13 @@ public record SmallObjects(List<Place> places) {
 
     /** The contents of a file, which were compared with their checksum. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Contents(Place place, byte[] bytes) {}
+    public record Contents(CopyLocation place, byte[] bytes) {}
 
     /** Groups those of some places that are in packs, in the order of the store. */
-    public static List<SmallObjects> group(Collection<Place> places) {
-        List<Place> packed = places.stream()
+    public static List<SmallObjects> group(Collection<CopyLocation> places) {
+        List<CopyLocation> packed = places.stream()
                 .filter(SmallObjects::isGrouped)
-                .sorted(Comparator.comparing(Place::object)
+                .sorted(Comparator.comparing(CopyLocation::object)
                         .thenComparingLong(place -> part(place).offset()))
                 .toList();
         List<SmallObjects> groups = new ArrayList<>();
@@ -55,14 +55,14 @@ public record SmallObjects(List<Place> places) {
     }
 
     /** Whether {@link #group} takes it. */
-    public static boolean isGrouped(Place place) {
+    public static boolean isGrouped(CopyLocation place) {
         return place.in() != null
                 && part(place).isInPack()
                 && part(place).bytes() > TABLE_BYTES
                 && part(place).bytes() <= PackWriter.FILE_BYTES + TABLE_BYTES;
     }
 
-    private static boolean joins(Place first, Place last, Place next) {
+    private static boolean joins(CopyLocation first, CopyLocation last, CopyLocation next) {
         long gap = part(next).offset() - end(last);
         return next.object().equals(first.object())
                 && gap >= 0
@@ -70,11 +70,11 @@ public record SmallObjects(List<Place> places) {
                 && end(next) - part(first).offset() <= MAX_BYTES;
     }
 
-    private static Place.Part part(Place place) {
+    private static CopyLocation.Part part(CopyLocation place) {
         return Objects.requireNonNull(place.in());
     }
 
-    private static long end(Place place) {
+    private static long end(CopyLocation place) {
         return part(place).offset() + part(place).bytes();
     }
 
@@ -114,9 +114,9 @@ public record SmallObjects(List<Place> places) {
     private List<Contents> readMoved(ArchiveStore store) throws IOException {
         List<Contents> sound = new ArrayList<>();
         List<MovedObjects.Located> _ = store.moved().follow(places, together -> {
-            Map<Place, Place> named = new HashMap<>();
+            Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
-            Map<Place, PackWriter.Encoded> read;
+            Map<CopyLocation, PackWriter.Encoded> read;
             try {
                 read = readSound(store.storage(), named.keySet());
             } catch (NoSuchFileException e) {
@@ -139,10 +139,11 @@ public record SmallObjects(List<Place> places) {
      *
      * @throws DamagedObjectException if one is not what its name says
      */
-    public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<Place> places) throws IOException {
-        Map<Place, PackWriter.Encoded> sound = readSound(storage, places);
+    public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> places)
+            throws IOException {
+        Map<CopyLocation, PackWriter.Encoded> sound = readSound(storage, places);
         List<PackWriter.Encoded> all = new ArrayList<>();
-        for (Place place : places) {
+        for (CopyLocation place : places) {
             PackWriter.Encoded copy = sound.get(place);
             if (copy == null) {
                 throw new DamagedObjectException(
@@ -153,14 +154,14 @@ public record SmallObjects(List<Place> places) {
         return all;
     }
 
-    private static Map<Place, PackWriter.Encoded> readSound(ObjectStorage storage, Collection<Place> places)
-            throws IOException {
-        Map<Place, PackWriter.Encoded> sound = new LinkedHashMap<>();
+    private static Map<CopyLocation, PackWriter.Encoded> readSound(
+            ObjectStorage storage, Collection<CopyLocation> places) throws IOException {
+        Map<CopyLocation, PackWriter.Encoded> sound = new LinkedHashMap<>();
         for (SmallObjects group : group(places)) {
             long start = part(group.places.getFirst()).offset();
             byte[] all = new byte[(int) (end(group.places.getLast()) - start)];
             storage.read(group.places.getFirst().object(), start, ByteBuffer.wrap(all));
-            for (Place place : group.places) {
+            for (CopyLocation place : group.places) {
                 int from = (int) (part(place).offset() - start);
                 int to = (int) (end(place) - start);
                 PackWriter.Encoded expected = PackWriter.encode(

@@ -37,7 +37,7 @@ public final class StagedParts {
         return times;
     }
 
-    public void add(Place place, long part, long nowSeconds) {
+    public void add(CopyLocation place, long part, long nowSeconds) {
         if (remote && place.in() != null) {
             times.add(key(place, part), nowSeconds);
         }
@@ -56,14 +56,14 @@ public final class StagedParts {
      *
      * @param object the one that has the copy now
      */
-    public boolean isFresh(Place place, long part, ObjectStorage.Info object, long nowSeconds) {
+    public boolean isFresh(CopyLocation place, long part, ObjectStorage.Info object, long nowSeconds) {
         long seconds = remote && place.in() != null ? times.last(key(place, part)) : 0;
         return seconds > object.modifiedSeconds() && seconds <= nowSeconds && nowSeconds - seconds < TRUST_SECONDS;
     }
 
     /** The digest stands for the inode, its version and its contents, and is as good as random. */
-    private static long key(Place place, long part) {
-        Place.Part in = Objects.requireNonNull(place.in());
+    private static long key(CopyLocation place, long part) {
+        CopyLocation.Part in = Objects.requireNonNull(place.in());
         long where = (in.object().hashCode() * MIXER + in.offset()) * MIXER + part;
         return (HexFormat.fromHexDigitsToLong(place.name().digest(), 0, 16) ^ where) & Long.MAX_VALUE;
     }

@@ -93,7 +93,7 @@ public final class Storages {
 
     /** Whether a directory has the mark of a store. */
     public static boolean holdsStore(String directory) {
-        return Files.exists(NameText.path(directory).resolve(StoreMark.NAME));
+        return Files.exists(NameText.path(directory).resolve(StoreHeader.NAME));
     }
 
     /** Whether the directory of a store is closed to this user. */

@@ -57,7 +57,7 @@ final class StoreAccess {
 
     /** The owner of what agents have written last. That is not root where a server maps root to another user. */
     private static int writer(Path root) throws IOException {
-        Path mark = root.resolve(StoreMark.NAME);
+        Path mark = root.resolve(StoreHeader.NAME);
         int writer = owner(Files.exists(mark) ? mark : root.resolve("tmp"));
         Path statuses = root.resolve("status");
         FileTime latest = null;

@@ -26,7 +26,7 @@ public final class TableCopies {
      * @param repair false: only a copy with another checksum counts; true: also one that is lost or damaged
      * @return the object of the storage that has these contents, if it needs a new copy of its table; else null
      */
-    public ObjectStorage.@Nullable Info findStale(Place place, boolean repair) throws IOException {
+    public ObjectStorage.@Nullable Info findStale(CopyLocation place, boolean repair) throws IOException {
         if (place.in() == null) {
             return null;
         }
@@ -46,7 +46,7 @@ public final class TableCopies {
         return copy != null && !copy.checksum().isEmpty() && copy.describes(object);
     }
 
-    private boolean isExact(TableCopy copy, Place place, ObjectStorage.Info object) throws IOException {
+    private boolean isExact(TableCopy copy, CopyLocation place, ObjectStorage.Info object) throws IOException {
         return copy.bytes() == object.bytes()
                 && copy.checksum().equals(object.checksum())
                 && (place.isInPack()
@@ -71,7 +71,7 @@ public final class TableCopies {
      * @throws DamagedObjectException if some of that is damaged
      */
     public void renewPack(ObjectStorage.Info stale) throws IOException {
-        List<Place> index = PackIndex.readFromPack(storage, stale);
+        List<CopyLocation> index = PackIndex.readFromPack(storage, stale);
         for (SmallObjects group : SmallObjects.group(stale.checksum().isEmpty() ? List.of() : index)) {
             List<PackWriter.Encoded> _ = SmallObjects.readExactly(storage, group.places());
         }

@@ -13,7 +13,7 @@ public abstract class UnloadedException extends ColdObjectException {
     private final String medium;
 
     /** @param medium such as "the cartridge A00001" */
-    protected UnloadedException(long store, Place place, String medium) {
+    protected UnloadedException(long store, CopyLocation place, String medium) {
         super(place.toString(), 0, 0, ", on " + medium);
         this.store = store;
         this.medium = medium;

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.stores;
 
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 
 /** Where one store has some contents. */
-public record Copy(ArchiveStore store, Place place) {}
+public record Copy(ArchiveStore store, CopyLocation place) {}

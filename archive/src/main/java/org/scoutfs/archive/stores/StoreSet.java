@@ -23,8 +23,8 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.StoreLink;
@@ -434,7 +434,7 @@ public final class StoreSet implements AutoCloseable {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
         Map<Long, List<Copy>> left = new LinkedHashMap<>(files);
         for (ArchiveStore store : bestFirst(stores)) {
-            List<Place> places = left.values().stream()
+            List<CopyLocation> places = left.values().stream()
                     .flatMap(List::stream)
                     .filter(copy -> copy.store().id() == store.id())
                     .map(Copy::place)

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 
@@ -28,7 +28,7 @@ record CurrentCopy(FileFacts file, ArchiveRecord record) {
         return file.ino();
     }
 
-    Place place() {
+    CopyLocation place() {
         return record.place();
     }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
@@ -17,7 +17,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * @param state the latest one that names it
  * @param twins other copies of that version; they are only known for a repair
  */
-record EarlierCopy(Place place, long size, CatalogState state, List<Twin> twins) {
+record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin> twins) {
     private static final int PLACE_WORDS = 2;
     /** The first words of a line say which copy it is. */
     private static final int KEY_WORDS = 2 + PLACE_WORDS;
@@ -26,14 +26,14 @@ record EarlierCopy(Place place, long size, CatalogState state, List<Twin> twins)
     private static final int TWINS_WORD = STATE_WORD + 4;
 
     /** @param store the id of the store that has it */
-    record Twin(long store, Place place) {}
+    record Twin(long store, CopyLocation place) {}
 
     /**
      * Returns its position in the order of verification, as the two numbers that a round can save. The copies of a pack
      * follow each other. A few copies may share a position.
      */
     SeqEntry position() {
-        Place.Part part = place.in();
+        CopyLocation.Part part = place.in();
         return new SeqEntry(Integer.toUnsignedLong(place.object().hashCode()), part == null ? 0 : part.offset());
     }
 
@@ -49,7 +49,7 @@ record EarlierCopy(Place place, long size, CatalogState state, List<Twin> twins)
         return line.toString();
     }
 
-    private static String words(Place place) {
+    private static String words(CopyLocation place) {
         return place.name() + " " + (place.in() == null ? "-" : place.in());
     }
 
@@ -67,8 +67,9 @@ record EarlierCopy(Place place, long size, CatalogState state, List<Twin> twins)
         return new EarlierCopy(place(words, KEY_WORDS - PLACE_WORDS), Long.parseLong(words[KEY_WORDS]), state, twins);
     }
 
-    private static Place place(String[] words, int at) {
-        return new Place(Objects.requireNonNull(ObjectName.parse(words[at])), Place.Part.parse(words[at + 1]));
+    private static CopyLocation place(String[] words, int at) {
+        return new CopyLocation(
+                Objects.requireNonNull(ObjectName.parse(words[at])), CopyLocation.Part.parse(words[at + 1]));
     }
 
     /** Joins what two states say of the same copy. */
@@ -82,7 +83,7 @@ record EarlierCopy(Place place, long size, CatalogState state, List<Twin> twins)
 
     /** Returns about how many bytes it takes to read it. */
     long bytes() {
-        Place.Part part = place.in();
+        CopyLocation.Part part = place.in();
         return part == null ? size : part.bytes();
     }
 }

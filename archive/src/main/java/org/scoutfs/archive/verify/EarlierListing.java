@@ -11,7 +11,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -78,7 +78,7 @@ final class EarlierListing {
         }
     }
 
-    private void addTwin(Place place, @Nullable ArchiveRecord other, List<EarlierCopy.Twin> twins) {
+    private void addTwin(CopyLocation place, @Nullable ArchiveRecord other, List<EarlierCopy.Twin> twins) {
         if (other != null
                 && other.version() == place.name().version()
                 && !(other.store() == store.id() && other.place().equals(place))) {
@@ -103,7 +103,7 @@ final class EarlierListing {
         batch.clear();
     }
 
-    private boolean isReadFor(Present file, Place place) {
+    private boolean isReadFor(Present file, CopyLocation place) {
         ArchiveRecord record = file.recordsByStore.get(store.id());
         return record != null
                 && record.place().equals(place)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.verify.ObjectSearch.Lost;
@@ -56,7 +56,7 @@ final class EarlierRepair {
     void replace(List<Lost<EarlierCopy>> damaged) throws IOException {
         Map<String, List<Lost<EarlierCopy>>> byPack = new LinkedHashMap<>();
         for (Lost<EarlierCopy> one : damaged) {
-            Place place = one.copy().place();
+            CopyLocation place = one.copy().place();
             if (place.isInPack()) {
                 byPack.computeIfAbsent(place.object(), _ -> new ArrayList<>()).add(one);
             } else if (useTwin(one, twin -> store.rewrite(place, twin))) {
@@ -70,7 +70,7 @@ final class EarlierRepair {
 
     /** A pack is written once for all its damaged copies. */
     private void replaceInPack(List<Lost<EarlierCopy>> damaged) throws IOException {
-        Map<Place, PackWriter.Encoded> sound = new HashMap<>();
+        Map<CopyLocation, PackWriter.Encoded> sound = new HashMap<>();
         List<Lost<EarlierCopy>> read = new ArrayList<>();
         for (Lost<EarlierCopy> one : damaged) {
             if (useTwin(one, twin -> readSmall(one.copy(), twin, sound))) {
@@ -96,7 +96,7 @@ final class EarlierRepair {
         }
     }
 
-    private static boolean readSmall(EarlierCopy copy, StoredObject twin, Map<Place, PackWriter.Encoded> sound)
+    private static boolean readSmall(EarlierCopy copy, StoredObject twin, Map<CopyLocation, PackWriter.Encoded> sound)
             throws IOException {
         if (twin.size() > PackWriter.FILE_BYTES) {
             return false;

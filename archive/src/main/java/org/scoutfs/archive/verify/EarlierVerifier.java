@@ -18,9 +18,9 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.GivenUpObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.VerifyRound.Counts;
@@ -135,7 +135,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             failed.addAll(found.lost());
             warm = found.warm();
         }
-        Set<Place> sound = readTogether(warm);
+        Set<CopyLocation> sound = readTogether(warm);
         Set<String> coldObjects = new HashSet<>();
         for (EarlierCopy copy : warm) {
             if (coldObjects.contains(copy.place().object())) {
@@ -155,8 +155,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         log.progress("verified " + Counted.of(counts.copies(), "object") + " of earlier states");
     }
 
-    private Set<Place> readTogether(List<EarlierCopy> copies) throws IOException {
-        Set<Place> sound = new HashSet<>();
+    private Set<CopyLocation> readTogether(List<EarlierCopy> copies) throws IOException {
+        Set<CopyLocation> sound = new HashSet<>();
         for (SmallObjects group :
                 SmallObjects.group(copies.stream().map(EarlierCopy::place).toList())) {
             List<SmallObjects.Contents> read = group.read(store);

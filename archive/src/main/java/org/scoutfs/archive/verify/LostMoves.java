@@ -10,10 +10,10 @@ import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.error.Counted;
 
 /**
@@ -37,8 +37,8 @@ final class LostMoves {
     }
 
     /** Takes a copy that could not be read, and returns true, if a list of moves may be the cause. */
-    boolean add(Place place) throws IOException {
-        Place.Part part = place.in();
+    boolean add(CopyLocation place) throws IOException {
+        CopyLocation.Part part = place.in();
         if (part == null
                 || !part.isInPack()
                 || !part.object().equals(lastGonePack) && store.storage().info(part.object()) != null) {
@@ -70,14 +70,14 @@ final class LostMoves {
     private void readIndexes(SortedLines indexed) throws IOException {
         store.storage().forEach(PackWriter.PREFIX, pack -> {
             log.progress("searching " + pack.name());
-            for (Place place : index(pack)) {
+            for (CopyLocation place : index(pack)) {
                 indexed.add(place.name().digest() + " " + place.in());
             }
             return true;
         });
     }
 
-    private List<Place> index(ObjectStorage.Info pack) throws IOException {
+    private List<CopyLocation> index(ObjectStorage.Info pack) throws IOException {
         try {
             return PackIndex.read(store.storage(), pack);
         } catch (IOException e) {
@@ -106,10 +106,10 @@ final class LostMoves {
     private void writeLists(SortedLines.Cursor found) throws IOException {
         for (String line = found.next(); line != null; ) {
             String pack = line.substring(0, line.indexOf(' '));
-            SortedMap<Long, Place.Part> places = new TreeMap<>();
+            SortedMap<Long, CopyLocation.Part> places = new TreeMap<>();
             for (; line != null && line.startsWith(pack + " "); line = found.next()) {
                 String[] words = line.split(" ", -1);
-                Place.Part to = Place.Part.parse(words[2]);
+                CopyLocation.Part to = CopyLocation.Part.parse(words[2]);
                 if (to != null) {
                     places.put(Long.parseLong(words[1]), to);
                 }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects.Located;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.UnreadableObjectException;
 
@@ -56,12 +56,12 @@ final class ObjectSearch {
     }
 
     /** @throws IOException if the store does not answer */
-    <T> Found<T> find(Collection<T> copies, Function<T, Place> placeOf) throws IOException {
+    <T> Found<T> find(Collection<T> copies, Function<T, CopyLocation> placeOf) throws IOException {
         Found<T> found = new Found<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        Map<Place, T> byPlace = new LinkedHashMap<>();
+        Map<CopyLocation, T> byPlace = new LinkedHashMap<>();
         List<T> alone = new ArrayList<>();
         for (T copy : copies) {
-            Place place = placeOf.apply(copy);
+            CopyLocation place = placeOf.apply(copy);
             if (place.isInPack()) {
                 byPlace.put(place, copy);
             } else {
@@ -86,12 +86,13 @@ final class ObjectSearch {
     /**
      * Finds copies that are in no pack. Those that share an index on tape follow each other, so that it is read once.
      */
-    private <T> void findAlone(Collection<T> copies, Function<T, Place> placeOf, Found<T> found) throws IOException {
+    private <T> void findAlone(Collection<T> copies, Function<T, CopyLocation> placeOf, Found<T> found)
+            throws IOException {
         String last = "";
         for (T copy : copies.stream()
                 .sorted(Comparator.comparing(one -> placeOf.apply(one).object()))
                 .toList()) {
-            Place place = placeOf.apply(copy);
+            CopyLocation place = placeOf.apply(copy);
             objects += place.object().equals(last) ? 0 : 1;
             last = place.object();
             try {
@@ -103,7 +104,7 @@ final class ObjectSearch {
     }
 
     private static long end(Located copy) {
-        Place.Part part = copy.now().in();
+        CopyLocation.Part part = copy.now().in();
         return part == null ? 0 : part.offset() + part.bytes();
     }
 
@@ -135,7 +136,7 @@ final class ObjectSearch {
     /** What lies before the cut of a warm pack can still be read. Returns false if the pack is missing. */
     private <T> boolean findInFailed(
             List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {
-        Place place = copies.getFirst().now();
+        CopyLocation place = copies.getFirst().now();
         long readableBytes = -1;
         if (!(why instanceof UnreadableObjectException)) {
             ObjectStorage.Info pack = store.storage().info(place.object());

@@ -12,8 +12,8 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -55,7 +55,7 @@ final class PresentCopies {
      * @return whether a note of damage is obsolete
      */
     boolean readOrCompare(
-            VolumeFile file, Place place, @Nullable ArchiveRecord record, boolean current, @Nullable Read early)
+            VolumeFile file, CopyLocation place, @Nullable ArchiveRecord record, boolean current, @Nullable Read early)
             throws FsException, IOException {
         String expected = record == null ? "" : record.sha256();
         String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
@@ -84,7 +84,7 @@ final class PresentCopies {
     }
 
     /** A sound index does not outweigh a read that has failed. @return whether a note of damage is obsolete */
-    private boolean compareWithIndexes(Place place) throws IOException {
+    private boolean compareWithIndexes(CopyLocation place) throws IOException {
         store.inspect(place);
         if (isSuspect(place)) {
             if (noted.contains(place.name().ino())) {
@@ -96,7 +96,7 @@ final class PresentCopies {
         return true;
     }
 
-    boolean isSuspect(Place place) throws IOException {
+    boolean isSuspect(CopyLocation place) throws IOException {
         try {
             store.requireTrusted(place);
             return false;
@@ -110,7 +110,7 @@ final class PresentCopies {
      *
      * @param sha256 empty if it is not known
      */
-    record Read(Place place, long size, long dataBytes, String sha256) {}
+    record Read(CopyLocation place, long size, long dataBytes, String sha256) {}
 
     /**
      * Reads a copy before its turn, if its record has a sum and nothing has to be renewed. It notes nothing. Any
@@ -136,7 +136,8 @@ final class PresentCopies {
      * @param wantsSum although none is expected
      * @return the SHA-256; empty if it is not known
      */
-    private String read(Place place, String expected, boolean wantsSum, @Nullable Read early) throws IOException {
+    private String read(CopyLocation place, String expected, boolean wantsSum, @Nullable Read early)
+            throws IOException {
         Read read = early;
         if (read == null || !read.place.equals(place) || !read.sha256.equals(expected)) {
             try (StoredObject object = store.open(place)) {
@@ -150,7 +151,8 @@ final class PresentCopies {
         return read.sha256;
     }
 
-    private static Read read(Place place, StoredObject object, String expected, boolean wantsSum, LongConsumer progress)
+    private static Read read(
+            CopyLocation place, StoredObject object, String expected, boolean wantsSum, LongConsumer progress)
             throws IOException {
         long stored = object.storedBytes();
         long holes = object.size() - stored;

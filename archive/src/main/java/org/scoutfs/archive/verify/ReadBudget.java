@@ -1,8 +1,8 @@
 package org.scoutfs.archive.verify;
 
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
@@ -17,7 +17,7 @@ final class ReadBudget {
     private final long limitBytes;
     private long spentBytes;
     private boolean anyCopy;
-    private Place.@Nullable Part last;
+    private CopyLocation.@Nullable Part last;
 
     ReadBudget(long limitBytes) {
         this.limitBytes = limitBytes;
@@ -42,14 +42,14 @@ final class ReadBudget {
 
     /** As the other, for a copy that only earlier states need. */
     boolean take(EarlierCopy copy, boolean cold) {
-        Place.Part part = copy.place().in();
+        CopyLocation.Part part = copy.place().in();
         return take(
                 cold ? 0 : part == null ? copy.size() : bytes(part),
                 cold && copy.size() > PackWriter.FILE_BYTES,
                 copy.place());
     }
 
-    private boolean take(long bytes, boolean ownRequest, @Nullable Place place) {
+    private boolean take(long bytes, boolean ownRequest, @Nullable CopyLocation place) {
         long cost = Math.max(ownRequest ? COLD_BYTES : MIN_FILE_BYTES, bytes);
         if (spentBytes > 0 && cost > limitBytes - spentBytes && (anyCopy || spentBytes >= limitBytes)) {
             return false;
@@ -64,7 +64,7 @@ final class ReadBudget {
         if (file == null || copy == null && file.stat().offlineBlocks() == 0) {
             return 0;
         }
-        Place.Part part = copy == null ? null : copy.place().in();
+        CopyLocation.Part part = copy == null ? null : copy.place().in();
         if (part == null) {
             return Math.min(
                     file.stat().size(),
@@ -73,7 +73,7 @@ final class ReadBudget {
         return bytes(part);
     }
 
-    private long bytes(Place.Part part) {
+    private long bytes(CopyLocation.Part part) {
         // small gaps in a pack are read, too
         long gap =
                 last != null && last.object().equals(part.object()) ? part.offset() - last.offset() - last.bytes() : 0;

@@ -10,7 +10,7 @@ import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ReadTimes;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.volume.Volume;
@@ -57,7 +57,7 @@ final class SoundCopies {
     }
 
     /** @param stored bytes that are no holes */
-    void read(Place place, long size, long stored) {
+    void read(CopyLocation place, long size, long stored) {
         copies++;
         sizeBytes += size;
         storedBytes += stored;
@@ -65,7 +65,7 @@ final class SoundCopies {
     }
 
     /** A cold copy has the length and the checksum with which it was written. */
-    void compared(Place place) {
+    void compared(CopyLocation place) {
         cold++;
         // Media in drives have one date each.
         if (!store.layout().needsDrives()) {
@@ -73,7 +73,7 @@ final class SoundCopies {
         }
     }
 
-    private void note(Place place, ReadTimes.Times when) {
+    private void note(CopyLocation place, ReadTimes.Times when) {
         if (notesTimes) {
             times.add(place, when);
             if (times.unwritten() >= MAX_UNWRITTEN) {

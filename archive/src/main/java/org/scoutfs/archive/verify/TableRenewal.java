@@ -10,7 +10,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.Reason;
@@ -45,12 +45,12 @@ final class TableRenewal {
     }
 
     /** Whether the table of an object of its own has to be renewed. Any thread. */
-    boolean isStale(Place place) throws IOException {
+    boolean isStale(CopyLocation place) throws IOException {
         return !place.isInPack() && findStale(place) != null;
     }
 
     /** Has an open object read, and renews its table if that succeeds. */
-    <T> T read(Place place, StoredObject object, Reading<T> reading) throws IOException {
+    <T> T read(CopyLocation place, StoredObject object, Reading<T> reading) throws IOException {
         ObjectStorage.Info stale = place.isInPack() ? null : findStale(place);
         T result = reading.run();
         if (place.isInPack()) {
@@ -73,7 +73,7 @@ final class TableRenewal {
     }
 
     /** Is called after a copy in a pack was read. */
-    void readInPack(Place place) throws IOException {
+    void readInPack(CopyLocation place) throws IOException {
         ObjectStorage.Info stale = knownPacks.add(place.object()) ? findStale(place) : null;
         if (knownPacks.size() > MAX_KNOWN_PACKS) {
             knownPacks.removeFirst();
@@ -89,7 +89,7 @@ final class TableRenewal {
         }
     }
 
-    private ObjectStorage.@Nullable Info findStale(Place place) throws IOException {
+    private ObjectStorage.@Nullable Info findStale(CopyLocation place) throws IOException {
         try {
             return writes ? store.tables().findStale(place, repair) : null;
         } catch (IOException e) {

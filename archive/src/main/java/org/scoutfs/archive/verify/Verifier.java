@@ -32,9 +32,9 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.VerifyRound;
@@ -502,7 +502,7 @@ public final class Verifier {
                 if (lost != null && lost.copy().record().equals(record)) {
                     throw lost.why();
                 }
-                Place place = sources.find(ino, file, contents, store);
+                CopyLocation place = sources.find(ino, file, contents, store);
                 if (!present.readOrCompare(
                         file,
                         place,

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.GivenUpObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.verify.Verifier;
 
 /** A store that has no room for the next state of its catalog. */
@@ -23,8 +23,8 @@ class FullStoreTest {
     private Path dir;
 
     private PruneFixture f;
-    private final List<Place> removed = new ArrayList<>();
-    private final List<Place> present = new ArrayList<>();
+    private final List<CopyLocation> removed = new ArrayList<>();
+    private final List<CopyLocation> present = new ArrayList<>();
 
     /**
      * The latest state names a large file and a pack that are removed, and a large file and a pack that partly are not.
@@ -57,12 +57,12 @@ class FullStoreTest {
         make(version);
         assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
         assertThat(f.output()).contains("the store is full, so prune gave up");
-        for (Place place : present) {
+        for (CopyLocation place : present) {
             assertThat(f.contents(place)).isNotEmpty();
         }
         f.pass(2 * PruneFixture.DAY);
         f.run(0, 0, false);
-        for (Place place : removed) {
+        for (CopyLocation place : removed) {
             assertThatThrownBy(() -> f.contents(place))
                     .isInstanceOf(GivenUpObjectException.class)
                     .hasMessageContaining("to make room");

@@ -20,8 +20,8 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
@@ -164,7 +164,7 @@ final class PruneFixture {
         return names;
     }
 
-    Place place(long ino) throws IOException {
+    CopyLocation place(long ino) throws IOException {
         return agent.record(ino).place();
     }
 
@@ -184,7 +184,7 @@ final class PruneFixture {
     }
 
     /** Reading verifies the digest. */
-    byte[] contents(Place place) throws IOException {
+    byte[] contents(CopyLocation place) throws IOException {
         try (StoredObject object = store.open(place)) {
             byte[] bytes = new byte[(int) object.size()];
             object.readPart(0, MemorySegment.ofArray(bytes));

@@ -24,7 +24,7 @@ import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.catalog.CatalogRecord;
@@ -99,7 +99,7 @@ class PruneTest {
     void anotherCopyWithTheSameNumberAndVersionGoes(int version) throws Exception {
         make(version);
         long ino = f.archived(LARGE);
-        Place first = f.place(ino);
+        CopyLocation first = f.place(ino);
         FakeVolume.Inode file = f.volume.inode(ino);
         file.version = 0;
         file.record = null;
@@ -171,7 +171,7 @@ class PruneTest {
     void theCopyOfARepairStaysUntilItIsRecorded() throws Exception {
         make(4);
         long ino = f.archived(LARGE);
-        Place second;
+        CopyLocation second;
         try (VolumeFile file = f.volume.open(ino, Volume.Access.READ)) {
             second = Objects.requireNonNull(new Copier(f.store, () -> false).copy(ino, file, file.state()));
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.verify.Verifier;
 
 /** Packs shrink, no record changes, and no file loses its contents. */
@@ -80,12 +80,12 @@ class RepackTest {
     void manySmallPacksBecomeOneWhichDoesNotMoveWithTheNextOnes() throws Exception {
         f = new PruneFixture(dir, 4);
         for (int round = 1; round <= 2; round++) {
-            for (int i = 1; i < Repacker.SMALL_PACKS; i++) {
+            for (int i = 1; i < PackShrinker.SMALL_PACKS; i++) {
                 f.archived(100);
             }
             assertThat(f.prune().moved()).isZero();
             f.archived(100);
-            assertThat(f.prune().moved()).isEqualTo(Repacker.SMALL_PACKS);
+            assertThat(f.prune().moved()).isEqualTo(PackShrinker.SMALL_PACKS);
             assertThat(f.names("packs/")).hasSize(round);
         }
         f.assertNothingIsLost();
@@ -138,7 +138,7 @@ class RepackTest {
     void contentsStayAndAreFoundAgainIfTheirListOfMovesFails(boolean onlyInState, String how) throws Exception {
         make(dir, 4);
         f.prune();
-        Place first = f.place(inos.getFirst());
+        CopyLocation first = f.place(inos.getFirst());
         byte[] contents = f.contents(first);
         if (onlyInState) {
             inos.subList(0, 4).forEach(f.volume::unlink);

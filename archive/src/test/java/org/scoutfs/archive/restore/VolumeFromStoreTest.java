@@ -26,8 +26,8 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.EmbeddedVolume;
@@ -180,7 +180,7 @@ class VolumeFromStoreTest {
         Node interim = states.create("/interim", "torn");
         Files.delete(TestStores.path(one, interim.interim(one)));
         Node noted = states.create("/noted", "flipped");
-        Place place = noted.archive(one);
+        CopyLocation place = noted.archive(one);
         one.damage().add(new DamageNotes.Note(noted.ino, place.toString(), "a bit has flipped"));
         states.publish();
 

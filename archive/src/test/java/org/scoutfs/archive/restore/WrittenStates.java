@@ -19,9 +19,9 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.catalog.CatalogEntries;
@@ -81,22 +81,22 @@ public final class WrittenStates {
             return this;
         }
 
-        public Place archive(ArchiveStore store) throws IOException {
+        public CopyLocation archive(ArchiveStore store) throws IOException {
             return copy(store, store.recordName());
         }
 
-        public Place interim(ArchiveStore store) throws IOException {
+        public CopyLocation interim(ArchiveStore store) throws IOException {
             return copy(store, ArchiveRecord.interimName(store));
         }
 
-        private Place copy(ArchiveStore store, String attribute) throws IOException {
+        private CopyLocation copy(ArchiveStore store, String attribute) throws IOException {
             try (ObjectWriter writer =
                     store.write(new FileVersion(ino, item.dataVersion(), item.size(), 0, item.mtime()))) {
                 for (int at = 0; at < contents.length; at += ArchiveStore.PART_BYTES) {
                     writer.part(MemorySegment.ofArray(contents)
                             .asSlice(at, Math.min(ArchiveStore.PART_BYTES, contents.length - at)));
                 }
-                Place place = writer.finish();
+                CopyLocation place = writer.finish();
                 xattrs.put(attribute, new ArchiveRecord(store.id(), place, item.size(), item.mtime(), TIME).text());
                 touch();
                 return place;

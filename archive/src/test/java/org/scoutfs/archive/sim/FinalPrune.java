@@ -12,10 +12,10 @@ import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Name;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
 final class FinalPrune {
@@ -86,7 +86,7 @@ final class FinalPrune {
         needed.remove(null);
         Map<String, Long> living = new HashMap<>();
         for (ArchiveRecord record : needed) {
-            Place.Part part = store.part(record);
+            CopyLocation.Part part = store.part(record);
             living.merge(
                     part == null ? record.place().object() : part.object(),
                     store.objectBytes(record) + OBJECT_BYTES,

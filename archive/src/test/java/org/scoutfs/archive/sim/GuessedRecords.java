@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.InodeItem;
@@ -18,7 +18,7 @@ public final class GuessedRecords {
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) throws IOException {
         ArchiveRecord record = ArchiveRecord.of(ino, inode, store);
         InodeItem item = inode.item();
-        Place guess = record == null ? store.search(ino, item.dataVersion()) : null;
+        CopyLocation guess = record == null ? store.search(ino, item.dataVersion()) : null;
         if (guess == null) {
             return record;
         }

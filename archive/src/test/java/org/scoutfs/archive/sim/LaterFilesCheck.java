@@ -13,8 +13,8 @@ import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Checks the state that a rebuild makes of the files behind the last catalog. The volume never had exactly that tree,
@@ -95,7 +95,7 @@ final class LaterFilesCheck {
                         inode -> versions.put(inode.ino(), inode.stored().item().dataVersion()));
         TapeData data = store.data();
         for (Address origin : store.pieces.keySet()) {
-            Archive archive = data.archive(origin);
+            TarFile archive = data.archive(origin);
             List<TapePiece> pieces = data.pieces(origin);
             if (archive != null && !pieces.isEmpty() && archive.written().seconds() > state.unixSeconds()) {
                 SourceFile file = pieces.getFirst().member().file();

@@ -29,12 +29,12 @@ import org.scoutfs.archive.sim.KnownTree.Contents;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StagedParts;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.ArchiveSettings;
@@ -134,7 +134,7 @@ sealed class SimulatedStore permits TapeStore {
     private final Map<String, Long> modified = new HashMap<>();
     private final Map<ObjectName, Long> damagedNanos = new HashMap<>();
     private final Map<String, NavigableSet<Long>> stagedNanos = new HashMap<>();
-    private final Map<Place, SparseBytes> copies = new HashMap<>();
+    private final Map<CopyLocation, SparseBytes> copies = new HashMap<>();
     private final Set<String> damagedObjects = new TreeSet<>();
 
     /** The object that each damaged copy was in. */
@@ -304,7 +304,7 @@ sealed class SimulatedStore permits TapeStore {
         return copies.get(record.place());
     }
 
-    StoredObject open(ArchiveStore store, Place place) throws IOException {
+    StoredObject open(ArchiveStore store, CopyLocation place) throws IOException {
         return store.open(place);
     }
 
@@ -318,8 +318,8 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     /** Where a copy is now; null in a store of version 1, and if it is missing. */
-    Place.@Nullable Part part(ArchiveRecord record) throws IOException {
-        Place.Part part = record.place().in();
+    CopyLocation.@Nullable Part part(ArchiveRecord record) throws IOException {
+        CopyLocation.Part part = record.place().in();
         while (part != null && objects.info(part.object()) == null) {
             part = direct.moved().read(part.object()).get(part.offset());
         }
@@ -344,7 +344,7 @@ sealed class SimulatedStore permits TapeStore {
 
     /** Changes a byte of a sound copy, or removes its object. */
     void damage(ArchiveRecord record) throws IOException {
-        Place.Part part = part(record);
+        CopyLocation.Part part = part(record);
         String object = part == null ? record.place().object() : part.object();
         if ((part == null || !part.isInPack()) && world.oneIn(3)) {
             objects.delete(List.of(object));

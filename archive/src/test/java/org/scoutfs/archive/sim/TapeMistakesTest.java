@@ -50,7 +50,7 @@ class TapeMistakesTest {
                 Arguments.of(
                         new Mistake(
                                 "repack takes needed copies for dead",
-                                "archive/tape/repack/NeededMembers.visit",
+                                "archive/tape/maintenance/NeededMembers.visit",
                                 "contains",
                                 Edit.TRUE),
                         "is gone|cannot be read|damaged copy|all files are in",

@@ -9,7 +9,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
-import org.scoutfs.archive.tape.repack.Losses;
+import org.scoutfs.archive.tape.maintenance.Losses;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive;

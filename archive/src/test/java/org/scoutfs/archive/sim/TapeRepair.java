@@ -11,9 +11,9 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
-import org.scoutfs.archive.tape.repack.CartridgeCheck;
-import org.scoutfs.archive.tape.repack.Losses;
-import org.scoutfs.archive.tape.repack.Repack;
+import org.scoutfs.archive.tape.maintenance.CartridgeCheck;
+import org.scoutfs.archive.tape.maintenance.Losses;
+import org.scoutfs.archive.tape.maintenance.Repack;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 

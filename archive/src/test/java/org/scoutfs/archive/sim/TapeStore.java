@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Fields;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -31,10 +31,10 @@ import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 
 /** A tape store. The simulation reads its copies straight off the cartridges, and only what a drive has confirmed. */
@@ -167,7 +167,7 @@ final class TapeStore extends SimulatedStore {
                 "%s gets the index of %s, which no drive has confirmed",
                 this,
                 at.archive());
-        Archive archive = data().archive(at);
+        TarFile archive = data().archive(at);
         for (Member member : archive.members()) {
             Address address = new Address(at.barcode(), at.labelling(), at.fileNumber(), member.offset());
             Address origin = Objects.requireNonNullElse(member.origin(), address);
@@ -192,7 +192,7 @@ final class TapeStore extends SimulatedStore {
     }
 
     @Override
-    StoredObject open(ArchiveStore store, Place place) throws IOException {
+    StoredObject open(ArchiveStore store, CopyLocation place) throws IOException {
         try {
             return TapeStores.open(store, place, (_, _, piece, part, to) -> {
                 if (!peek(piece, part, to)) {

@@ -21,7 +21,6 @@ import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.report.Workers;
 import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.Outcome;
@@ -36,6 +35,7 @@ import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.stores.Traffic;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.verify.BatchReads;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.catalog.CatalogInode;
@@ -218,7 +218,7 @@ class DistantStoreTest {
     void aProgramThatReadsLargerFilesInTurnFindsTheNextOnesOnline() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(48, UNPACKED);
-            RecallQueue.Places places = new RecallQueue.Places(8, 32);
+            RecallQueue.Capacity places = new RecallQueue.Capacity(8, 32);
             try (Workers threads =
                     new Workers("stage", places.threads(f.staging.stores()), f.node.host.threads()::platform)) {
                 ProgramRecalls recalls =

@@ -31,7 +31,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.archive.volume.EmbeddedVolume;
@@ -173,7 +173,7 @@ final class RecallFixture {
         return indexes().facts(List.of(ino), false, VolumeIndexes.Failed.THROW).getFirst();
     }
 
-    Place place(long ino) throws FsException {
+    CopyLocation place(long ino) throws FsException {
         return Objects.requireNonNull(ArchiveRecord.of(facts(ino), store)).place();
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.report.Workers;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.StagedFile;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
@@ -132,7 +132,7 @@ class RequestedRecallsTest {
         f.run(() -> {
             List<Long> files = f.released(10, 100);
             long lost = files.get(4);
-            Place place = f.place(lost);
+            CopyLocation place = f.place(lost);
             try (RandomAccessFile pack =
                     new RandomAccessFile(TestStores.path(f.store, place).toFile(), "rw")) {
                 pack.seek(Objects.requireNonNull(place.in()).offset());

@@ -96,9 +96,9 @@ class NewKindTest extends ObjectStorageContract {
     @Test
     void aLockOfAProcessOfThisHostThatHasEndedIsFree() throws IOException {
         try (ObjectStorage storage = storage()) {
-            ProcessMark here = ProcessMark.ofThis();
+            ProcessIdentity here = ProcessIdentity.ofThis();
             assertThat(here.hasEnded()).isFalse();
-            storage.put("lock", new LockText("dead", 7, new ProcessMark(here.place(), here.pid(), "1")).bytes());
+            storage.put("lock", new LockText("dead", 7, new ProcessIdentity(here.place(), here.pid(), "1")).bytes());
             assertThat(storage.isLocked("lock")).isFalse();
             try (ObjectStorage.Held held = storage.tryLock("lock")) {
                 assertThat(held).isNotNull();

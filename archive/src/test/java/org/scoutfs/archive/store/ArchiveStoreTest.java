@@ -73,7 +73,7 @@ class ArchiveStoreTest {
 
     private static byte[] read(ArchiveStore store, ObjectName name) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        try (StoredObject object = store.open(new Place(name, null));
+        try (StoredObject object = store.open(new CopyLocation(name, null));
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             for (int i = 0; i < object.parts(); i++) {
@@ -96,7 +96,7 @@ class ArchiveStoreTest {
             names.add(write(open(), 5, 3, new byte[] {(byte) i}));
             Files.setLastModifiedTime(TestStores.path(open(), names.get(i)), FileTime.fromMillis(1000 + i * 7 % 5));
         }
-        assertThat(open().search(5, 3)).isEqualTo(new Place(names.get(2), null));
+        assertThat(open().search(5, 3)).isEqualTo(new CopyLocation(names.get(2), null));
     }
 
     @ParameterizedTest
@@ -105,7 +105,7 @@ class ArchiveStoreTest {
         byte[] contents = random(bytes);
         ObjectName name = write(open(), -5, 3, contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        assertThat(open().search(-5, 3)).isEqualTo(new Place(name, null));
+        assertThat(open().search(-5, 3)).isEqualTo(new CopyLocation(name, null));
         assertThat(open().search(-5, 4)).isNull();
         assertThat(open().search(5000, 3)).isNull();
         assertThat(Arrays.copyOf(Files.readAllBytes(TestStores.path(open(), name)), bytes))
@@ -152,7 +152,7 @@ class ArchiveStoreTest {
         byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         stored[3] ^= 1;
         Files.write(TestStores.path(store, name), stored);
-        try (StoredObject object = store.open(new Place(name, null));
+        try (StoredObject object = store.open(new CopyLocation(name, null));
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             assertThatThrownBy(() -> object.readPart(0, buffer)).hasMessageContaining("bytes 0 to 4194303");
@@ -167,7 +167,7 @@ class ArchiveStoreTest {
         ObjectName name = write(store, 1, 1, random(5000));
         Files.write(
                 TestStores.path(store, name), Arrays.copyOf(Files.readAllBytes(TestStores.path(store, name)), length));
-        assertThatThrownBy(() -> store.open(new Place(name, null))).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> store.open(new CopyLocation(name, null))).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
@@ -177,18 +177,18 @@ class ArchiveStoreTest {
         ObjectName other = write(store, 2, 1, new byte[] {1});
         Files.copy(TestStores.path(store, other), dir.resolve("copy"));
         Files.move(dir.resolve("copy"), TestStores.path(store, one), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-        assertThatThrownBy(() -> store.open(new Place(one, null))).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> store.open(new CopyLocation(one, null))).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
     void aMissingObjectIsDamageButAMissingStoreIsNot() throws IOException {
         ArchiveStore store = open();
         ObjectName name = new ObjectName(1, 1, "0".repeat(64));
-        assertThatThrownBy(() -> store.open(new Place(name, null)))
+        assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
                 .isInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("is missing");
         Files.delete(root.resolve("store"));
-        assertThatThrownBy(() -> store.open(new Place(name, null)))
+        assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
                 .isNotInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("not mounted");
         assertThatThrownBy(() -> store.search(1, 1)).hasMessageContaining("not mounted");
@@ -268,12 +268,12 @@ class ArchiveStoreTest {
     @Test
     void isLentToTheLatestDrillsOnly() throws IOException {
         ArchiveStore agent = open();
-        for (int drill = 1; drill <= StoreMark.MAX_READERS + 1; drill++) {
+        for (int drill = 1; drill <= StoreHeader.MAX_READERS + 1; drill++) {
             open().lendTo(drill);
         }
         assertThat(open().isReadBy(1)).isFalse();
         assertThat(open().isReadBy(2)).isTrue();
-        assertThat(open().isReadBy(StoreMark.MAX_READERS + 1)).isTrue();
+        assertThat(open().isReadBy(StoreHeader.MAX_READERS + 1)).isTrue();
         assertThat(agent.fsid()).isEqualTo(open().fsid());
     }
 
@@ -313,7 +313,7 @@ class ArchiveStoreTest {
         assertThat(Files.size(TestStores.path(store, name))).isLessThan(2 * PART + 1000);
         assertThat(read(store, name)).isEqualTo(contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        try (StoredObject object = store.open(new Place(name, null))) {
+        try (StoredObject object = store.open(new CopyLocation(name, null))) {
             assertThat(object.nextStored(0)).isEqualTo(1);
             assertThat(object.nextStored(2)).isEqualTo(3);
             assertThat(object.nextStored(4)).isEqualTo(object.endPart());
@@ -339,7 +339,7 @@ class ArchiveStoreTest {
         }
         for (int length : new int[] {0, 41, 48, 2 * PART, stored.length - 1}) {
             Files.write(TestStores.path(store, name), Arrays.copyOf(stored, length));
-            assertThatThrownBy(() -> store.open(new Place(name, null)))
+            assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
                     .as("length %d", length)
                     .isInstanceOf(DamagedObjectException.class);
         }
@@ -357,7 +357,7 @@ class ArchiveStoreTest {
             name = writer.finish().name();
         }
         assertThat(Files.size(TestStores.path(store, name))).isLessThan(200);
-        try (StoredObject object = store.open(new Place(name, null));
+        try (StoredObject object = store.open(new CopyLocation(name, null));
                 Arena arena = Arena.ofConfined()) {
             assertThat(object.nextStored(0)).isEqualTo(size / PART);
             MemorySegment last = object.readPart(size / PART, arena.allocate(PART));
@@ -410,7 +410,7 @@ class ArchiveStoreTest {
         assertThat(names).hasSize(3);
         for (ObjectName name : names) {
             assertThat(read(store, name)).as("%s", name).isEqualTo(expected.get(name.ino()));
-            assertThat(store.search(name.ino(), name.version())).isEqualTo(new Place(name, null));
+            assertThat(store.search(name.ino(), name.version())).isEqualTo(new CopyLocation(name, null));
         }
         // the same contents are the same object as ever
         assertThat(write(store, 1025, 3, holes)).isIn(names);

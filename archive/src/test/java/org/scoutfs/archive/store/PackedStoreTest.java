@@ -49,8 +49,8 @@ class PackedStoreTest {
         return new FileVersion(ino, version, size, holeBytes, new Timespec(ino, 5));
     }
 
-    private List<Place> pack(int files) throws IOException {
-        List<Place> places = new ArrayList<>();
+    private List<CopyLocation> pack(int files) throws IOException {
+        List<CopyLocation> places = new ArrayList<>();
         try (PackWriter pack = store.newPack(1000)) {
             for (int i = 0; i < files; i++) {
                 byte[] contents = random(i, 100 * i + 1);
@@ -62,7 +62,7 @@ class PackedStoreTest {
         return places;
     }
 
-    private byte[] read(Place place) throws IOException {
+    private byte[] read(CopyLocation place) throws IOException {
         java.io.ByteArrayOutputStream all = new java.io.ByteArrayOutputStream();
         try (StoredObject object = store.open(place);
                 Arena arena = Arena.ofConfined()) {
@@ -86,7 +86,7 @@ class PackedStoreTest {
 
     @Test
     void smallFilesShareAnObject() throws IOException {
-        List<Place> places = pack(50);
+        List<CopyLocation> places = pack(50);
         byte[] whole = Files.readAllBytes(only("packs"));
         for (int i = 0; i < places.size(); i++) {
             byte[] contents = random(i, 100 * i + 1);
@@ -100,14 +100,14 @@ class PackedStoreTest {
 
     @Test
     void anObjectIsFoundWithoutItsRecord() throws IOException {
-        List<Place> places = pack(3);
+        List<CopyLocation> places = pack(3);
         assertThat(store.search(2001, 1)).isEqualTo(places.get(1));
         assertThat(store.search(2001, 2)).isNull();
-        Place large = writeLarge(random(1, PART + 1), 0);
+        CopyLocation large = writeLarge(random(1, PART + 1), 0);
         assertThat(store.search(5, 6)).isEqualTo(large);
     }
 
-    private Place writeLarge(byte[] contents, long holeBytes) throws IOException {
+    private CopyLocation writeLarge(byte[] contents, long holeBytes) throws IOException {
         try (ObjectWriter writer = store.write(file(5, 6, contents.length, holeBytes))) {
             for (int at = 0; at < contents.length; at += PART) {
                 writer.part(
@@ -122,7 +122,7 @@ class PackedStoreTest {
     void aLargeFileHasAnObjectForItself(int holeBytes) throws IOException {
         byte[] contents = random(3, 4 * PART + 77);
         Arrays.fill(contents, PART, 3 * PART, (byte) 0);
-        Place place = writeLarge(contents, holeBytes);
+        CopyLocation place = writeLarge(contents, holeBytes);
         assertThat(read(place)).isEqualTo(contents);
         long stored = Files.size(only("objects"));
         // with known holes they are left out; else the contents come first, for those who have no other program
@@ -132,7 +132,7 @@ class PackedStoreTest {
 
     @Test
     void damageIsFoundAndNamed() throws IOException {
-        List<Place> places = pack(3);
+        List<CopyLocation> places = pack(3);
         Path pack = only("packs");
         byte[] whole = Files.readAllBytes(pack);
         for (int at = 0; at < whole.length; at += 37) {

@@ -13,10 +13,10 @@ class PlaceTest {
     @Test
     void textsAreReadAsTheyAreWritten() {
         ObjectName name = new ObjectName(-1L, 0, DIGEST);
-        Place.Part part = new Place.Part("packs/06b29/a_B=1-2.3", 0, 999_999_999_999_999_999L);
+        CopyLocation.Part part = new CopyLocation.Part("packs/06b29/a_B=1-2.3", 0, 999_999_999_999_999_999L);
 
         assertThat(ObjectName.parse(name.toString())).isEqualTo(name);
-        assertThat(Place.Part.parse(part.toString())).isEqualTo(part);
+        assertThat(CopyLocation.Part.parse(part.toString())).isEqualTo(part);
     }
 
     @ParameterizedTest
@@ -59,6 +59,6 @@ class PlaceTest {
                 "a@1+1000000000000000000"
             })
     void otherTextsAreNoParts(String text) {
-        assertThat(Place.Part.parse(text)).isNull();
+        assertThat(CopyLocation.Part.parse(text)).isNull();
     }
 }

@@ -51,7 +51,7 @@ class ThinObjectTest {
         return contents;
     }
 
-    private static Place write(ArchiveStore into, byte[] contents, long holeBytes) throws IOException {
+    private static CopyLocation write(ArchiveStore into, byte[] contents, long holeBytes) throws IOException {
         try (ObjectWriter writer = into.write(new FileVersion(5, 6, contents.length, holeBytes, Timespec.ZERO))) {
             for (int at = 0; at < contents.length; at += PART) {
                 writer.part(MemorySegment.ofArray(contents).asSlice(at, Math.min(PART, contents.length - at)));
@@ -60,11 +60,11 @@ class ThinObjectTest {
         }
     }
 
-    private Place writeThin(byte[] contents) throws IOException {
+    private CopyLocation writeThin(byte[] contents) throws IOException {
         return write(store, contents, contents.length * 3L / 4);
     }
 
-    private static boolean has(ArchiveStore store, Place place, byte[] contents) throws IOException {
+    private static boolean has(ArchiveStore store, CopyLocation place, byte[] contents) throws IOException {
         byte[] read = new byte[contents.length];
         Arrays.fill(read, (byte) 1);
         try (StoredObject object = store.open(place)) {
@@ -84,7 +84,7 @@ class ThinObjectTest {
                 .filter(block -> block * BLOCK < size && random.nextBoolean());
         int[] blocks = IntStream.concat(nearEdges, random.ints(20, 0, 2048)).toArray();
         byte[] contents = thin(size, blocks);
-        Place place = writeThin(contents);
+        CopyLocation place = writeThin(contents);
         assertThat(has(store, place, contents)).isTrue();
         assertThat(Files.size(TestStores.path(store, place))).isLessThan((blocks.length + 1L) * BLOCK);
         assertThat(store.search(5, 6)).isEqualTo(place);
@@ -96,7 +96,7 @@ class ThinObjectTest {
                 8 * PART,
                 IntStream.concat(IntStream.range(1000, 2100), IntStream.of(7 * 1024 + 3))
                         .toArray());
-        Place place = writeThin(contents);
+        CopyLocation place = writeThin(contents);
         try (StoredObject object = store.open(place)) {
             storage.reads.clear();
             for (long part : new long[] {1, 0}) {
@@ -115,7 +115,7 @@ class ThinObjectTest {
     @Test
     void aChangedByteIsSeenInBlocksMapAndTable() throws IOException {
         byte[] contents = thin(PART / 2, 3, 500);
-        Place place = writeThin(contents);
+        CopyLocation place = writeThin(contents);
         byte[] stored = Files.readAllBytes(TestStores.path(store, place));
         for (int at = 2 * BLOCK - 2; at < stored.length; at += 7) {
             byte[] damaged = stored.clone();
@@ -131,7 +131,7 @@ class ThinObjectTest {
     @Test
     void aSecondAttemptWritesTheSameBytesUnderTheSameName() throws IOException {
         byte[] contents = thin(PART + 1, 3, 1024);
-        Place place = writeThin(contents);
+        CopyLocation place = writeThin(contents);
         byte[] first = Files.readAllBytes(TestStores.path(store, place));
         Files.delete(TestStores.path(store, place));
         assertThat(write(storage.open(), contents, contents.length * 3L / 4)).isEqualTo(place);
@@ -140,8 +140,8 @@ class ThinObjectTest {
 
     @Test
     void filesThatWouldSaveLittleKeepTheirFormAndTheStoreItsVersion() throws IOException {
-        Place halfFull = write(store, thin(PART, 3), PART / 2 - BLOCK);
-        Place small = write(store, thin(PackWriter.FILE_BYTES), PackWriter.FILE_BYTES);
+        CopyLocation halfFull = write(store, thin(PART, 3), PART / 2 - BLOCK);
+        CopyLocation small = write(store, thin(PackWriter.FILE_BYTES), PackWriter.FILE_BYTES);
         assertThat(Files.size(TestStores.path(store, halfFull))).isGreaterThan(PART);
         assertThat(small.name().isOf(MemorySegment.ofArray(thin(PackWriter.FILE_BYTES))))
                 .isTrue();
@@ -178,7 +178,7 @@ class ThinObjectTest {
         TestStores.createVersion1(root, 7, 9);
         ArchiveStore old = ArchiveStore.open(root, 1);
         byte[] contents = thin(PART + 10, 3);
-        Place place = write(old, contents, PART - BLOCK);
+        CopyLocation place = write(old, contents, PART - BLOCK);
         assertThat(has(old, place, contents)).isTrue();
         assertThat(old.version()).isOne();
         Process du = new ProcessBuilder("du", "-k", TestStores.path(old, place).toString()).start();
@@ -190,10 +190,10 @@ class ThinObjectTest {
     void aRewriteLeavesOtherContentsThatHaveGotTheName() throws IOException {
         byte[] lost = bytes(1, 5000);
         byte[] later = bytes(2, 5000);
-        Place place = write(store, lost, 0);
-        Place twin = write(store, lost, 0);
+        CopyLocation place = write(store, lost, 0);
+        CopyLocation twin = write(store, lost, 0);
         Files.delete(TestStores.path(store, place));
-        Place other = write(store, later, 0);
+        CopyLocation other = write(store, later, 0);
         assertThat(other.in()).isEqualTo(place.in());
         try (StoredObject source = store.open(twin)) {
             assertThat(store.rewrite(place, source)).isFalse();

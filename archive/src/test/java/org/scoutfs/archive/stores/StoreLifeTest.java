@@ -29,7 +29,7 @@ import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
@@ -330,7 +330,7 @@ class StoreLifeTest {
             long file = v.create("/after", 100);
             v.awaitCopies(file, A);
             v.pause(10);
-            Place lost = ArchiveRecord.of(v.facts(file), f.store(A)).place();
+            CopyLocation lost = ArchiveRecord.of(v.facts(file), f.store(A)).place();
 
             f.switchOff(A);
             Files.move(replica, f.path(A));

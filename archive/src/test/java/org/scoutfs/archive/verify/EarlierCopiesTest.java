@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 
@@ -66,7 +66,7 @@ class EarlierCopiesTest {
         return verifier;
     }
 
-    private static void damage(ArchiveStore store, Place place, String how) throws IOException {
+    private static void damage(ArchiveStore store, CopyLocation place, String how) throws IOException {
         Path object = TestStores.path(store, place);
         byte[] bytes = Files.readAllBytes(object);
         int at = place.in() == null ? 0 : (int) place.in().offset();
@@ -83,8 +83,8 @@ class EarlierCopiesTest {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL, LARGE, SMALL);
             assertThat(verifyAll(f.packed, false).summary()).endsWith("present version 0");
-            Place overwritten = f.record(inos.get(1), f.packed).place();
-            Place removed = f.record(inos.get(2), f.packed).place();
+            CopyLocation overwritten = f.record(inos.get(1), f.packed).place();
+            CopyLocation removed = f.record(inos.get(2), f.packed).place();
             f.remove(inos.get(0));
             f.remove(inos.get(2));
             f.write(inos.get(1), 0, new byte[1]);
@@ -109,15 +109,15 @@ class EarlierCopiesTest {
             f.truncate(thin, 3 << 20);
             List<Long> inos = saved(SMALL, SMALL, SMALL, LARGE);
             inos.add(thin);
-            List<Place> places = List.of(
+            List<CopyLocation> places = List.of(
                     f.record(inos.get(1), f.packed).place(),
                     f.record(inos.get(3), f.packed).place(),
                     f.record(thin, f.packed).place());
-            Place plain = f.record(inos.get(3), f.plain).place();
+            CopyLocation plain = f.record(inos.get(3), f.plain).place();
             for (long ino : inos) {
                 f.remove(ino);
             }
-            for (Place place : places) {
+            for (CopyLocation place : places) {
                 damage(f.packed, place, how);
             }
 
@@ -202,7 +202,7 @@ class EarlierCopiesTest {
     void scheduledRunsGoOnWithinTheirBudget() throws Exception {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL, SMALL, SMALL);
-            Place last = f.record(inos.getLast(), f.packed).place();
+            CopyLocation last = f.record(inos.getLast(), f.packed).place();
             for (long ino : inos.subList(1, 6)) {
                 f.remove(ino);
             }

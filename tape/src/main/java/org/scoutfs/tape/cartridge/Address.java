@@ -19,7 +19,7 @@ public record Address(String barcode, long labelling, int fileNumber, long offse
             .thenComparingInt(Address::fileNumber)
             .thenComparingLong(Address::offset);
 
-    public static Address of(Label label, Place archive, long offset) {
+    public static Address of(Label label, TarLocation archive, long offset) {
         return new Address(label.barcode(), archive.labelling(), archive.fileNumber(), offset);
     }
 

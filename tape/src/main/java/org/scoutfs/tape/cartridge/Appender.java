@@ -43,8 +43,8 @@ public final class Appender implements AutoCloseable {
     private final Label label;
     private final String writer;
     private final Limits limits;
-    private final Consumer<Archive> confirmed;
-    private final List<Archive> batch = new ArrayList<>();
+    private final Consumer<TarFile> confirmed;
+    private final List<TarFile> batch = new ArrayList<>();
     private long batchBytes;
     private long batchIndexBytes;
 
@@ -55,7 +55,7 @@ public final class Appender implements AutoCloseable {
     private State state = State.READY;
 
     /** Ends only when it is known which kind of filemark it gets; so there is one whenever a batch is begun. */
-    private @Nullable ArchiveWriter archive;
+    private @Nullable TarFileWriter archive;
 
     Appender(
             Host host,
@@ -64,7 +64,7 @@ public final class Appender implements AutoCloseable {
             int fileNumber,
             String writer,
             Limits limits,
-            Consumer<Archive> confirmed) {
+            Consumer<TarFile> confirmed) {
         this.host = host;
         this.ring = ring;
         this.label = label;
@@ -171,7 +171,7 @@ public final class Appender implements AutoCloseable {
         }
     }
 
-    private ArchiveWriter archiveWithRoom() throws IOException {
+    private TarFileWriter archiveWithRoom() throws IOException {
         if (archive != null && (ring.offset() >= limits.archiveBytes() || archive.indexBytes() >= Index.FULL_BYTES)) {
             batchBytes += ring.offset();
             batchIndexBytes += archive.indexBytes();
@@ -186,7 +186,7 @@ public final class Appender implements AutoCloseable {
                     id,
                     writer,
                     host.clock().wallTime());
-            archive = new ArchiveWriter(ring, label, header);
+            archive = new TarFileWriter(ring, label, header);
         }
         return archive;
     }

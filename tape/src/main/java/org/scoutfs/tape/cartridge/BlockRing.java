@@ -75,7 +75,7 @@ final class BlockRing implements AutoCloseable {
     private long objectsQueued;
     private long offset;
 
-    /** @param startPosition where the tape stands, or {@link Place#UNKNOWN} if the drive does not count */
+    /** @param startPosition where the tape stands, or {@link TarLocation#UNKNOWN} if the drive does not count */
     BlockRing(HostThreads host, Drive drive, Label label, int blocks, long startPosition) {
         this.drive = drive;
         this.label = label;
@@ -110,7 +110,7 @@ final class BlockRing implements AutoCloseable {
 
     /** Between tape files: where the next one will begin. */
     long nextPosition() {
-        return startPosition == Place.UNKNOWN ? Place.UNKNOWN : startPosition + objectsQueued;
+        return startPosition == TarLocation.UNKNOWN ? TarLocation.UNKNOWN : startPosition + objectsQueued;
     }
 
     /** The next 1 to {@code maxBytes} bytes of the tape file, which the caller fills before its next call of this. */
@@ -310,7 +310,7 @@ final class BlockRing implements AutoCloseable {
 
     /** Another program may have moved the tape, or have received the drive's only report of a reset. */
     private void checkPosition() throws IOException {
-        if (startPosition == Place.UNKNOWN) {
+        if (startPosition == TarLocation.UNKNOWN) {
             return;
         }
         long position = Head.positionOf(drive);

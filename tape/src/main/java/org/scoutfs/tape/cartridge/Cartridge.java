@@ -58,7 +58,7 @@ public final class Cartridge {
     public static Cartridge assume(Drive drive, Label label) throws IOException {
         drive.awaitReady();
         drive.useVariableBlocks();
-        return new Cartridge(drive, new Head(drive, label, Head.positionOf(drive) != Place.UNKNOWN));
+        return new Cartridge(drive, new Head(drive, label, Head.positionOf(drive) != TarLocation.UNKNOWN));
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Cartridge {
      * @throws UnknownFilesException if more follows
      * @throws RefusedException if the cartridge is protected, is another, or lacks that archive
      */
-    public Appender append(Host host, Place last, String writer, Limits limits, Consumer<Archive> confirmed)
+    public Appender append(Host host, TarLocation last, String writer, Limits limits, Consumer<TarFile> confirmed)
             throws IOException {
         if (writer.length() > Header.MAX_WRITER_CHARS) {
             throw new IllegalArgumentException(
@@ -136,7 +136,7 @@ public final class Cartridge {
     }
 
     /** Reads a whole member. */
-    public void read(Place place, Member member, Sink sink) throws IOException {
+    public void read(TarLocation place, Member member, Sink sink) throws IOException {
         read(place, member, member.from(), member.to(), sink);
     }
 
@@ -146,7 +146,7 @@ public final class Cartridge {
      *
      * @throws WrongSumException if a part is damaged; the sink has got those before it
      */
-    public void read(Place place, Member member, long from, long to, Sink sink) throws IOException {
+    public void read(TarLocation place, Member member, long from, long to, Sink sink) throws IOException {
         requireOwn(place);
         if (member.isVoid() || from < member.from() || to > member.to() || from > to) {
             throw new IllegalArgumentException("bytes " + from + " to " + to + " of "
@@ -186,7 +186,7 @@ public final class Cartridge {
      * As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. If the header
      * or the filemark of that archive is damaged, this still reports what follows, and then fails.
      */
-    public void scan(Place after, Consumer<TapeFile> found) throws IOException {
+    public void scan(TarLocation after, Consumer<TapeFile> found) throws IOException {
         requireOwn(after);
         try {
             checkLabel();
@@ -207,7 +207,7 @@ public final class Cartridge {
     }
 
     /** Goes behind a damaged archive as a scan from the label does. */
-    private boolean readsPast(Place place) throws IOException {
+    private boolean readsPast(TarLocation place) throws IOException {
         int number = place.fileNumber();
         head.forget();
         if (number == 0 || !(head.locate(number, place.position(), 0) || head.spaceTo(number))) {
@@ -217,13 +217,13 @@ public final class Cartridge {
         if (file == null || !head.isAtStartOf(number + 1)) {
             return false;
         }
-        Archive archive = file.archive();
+        TarFile archive = file.archive();
         return archive == null
                 ? file.state() == TapeFile.State.DAMAGED
                 : archive.place().id() == place.id();
     }
 
-    private MemorySegment bytesAt(Place place, long offset, int length) throws IOException {
+    private MemorySegment bytesAt(TarLocation place, long offset, int length) throws IOException {
         if (partBuffer.length < length) {
             partBuffer = new byte[length];
         }
@@ -237,8 +237,8 @@ public final class Cartridge {
         return bytes;
     }
 
-    private void goBehind(Place last) throws IOException {
-        long start = Place.UNKNOWN;
+    private void goBehind(TarLocation last) throws IOException {
+        long start = TarLocation.UNKNOWN;
         if (last.fileNumber() > 0) {
             head.find(last);
             start = head.fileStart();
@@ -247,7 +247,7 @@ public final class Cartridge {
             throw head.missing(last, "lacks its filemark");
         }
         long blocks = head.fileStart() - start - 1;
-        if (start != Place.UNKNOWN && blocks != last.blocks()) {
+        if (start != TarLocation.UNKNOWN && blocks != last.blocks()) {
             throw head.missing(last, "has " + blocks + " blocks instead of " + last.blocks());
         }
     }
@@ -266,7 +266,7 @@ public final class Cartridge {
         head = fresh;
     }
 
-    private void requireOwn(Place place) throws RefusedException {
+    private void requireOwn(TarLocation place) throws RefusedException {
         requireNoAppender();
         if (place.labelling() != label.labelling()) {
             throw new RefusedException(

@@ -95,7 +95,7 @@ final class FileScan {
     }
 
     private TapeFile judge(boolean finished) {
-        Archive archive = archive();
+        TarFile archive = archive();
         if (archive == null && (foreign || (blocks == 0 && errors == 0))) {
             return new TapeFile(number, State.FOREIGN, null, "it is no archive of this cartridge");
         }
@@ -114,13 +114,16 @@ final class FileScan {
                 : new TapeFile(number, State.DAMAGED, archive, "its bytes are not those that were written");
     }
 
-    private @Nullable Archive archive() {
+    private @Nullable TarFile archive() {
         Index index = finder.index();
         if (index == null || (header != null && header.id() != index.header().id())) {
             return null;
         }
         Header own = index.header();
-        return new Archive(
-                new Place(labelling, number, own.id(), start, blocks), own.writer(), own.written(), index.members());
+        return new TarFile(
+                new TarLocation(labelling, number, own.id(), start, blocks),
+                own.writer(),
+                own.written(),
+                index.members());
     }
 }

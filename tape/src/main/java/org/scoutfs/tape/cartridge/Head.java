@@ -34,7 +34,7 @@ final class Head {
     private int bufferedBytes;
 
     /** The archive whose header was found in this tape file. */
-    private @Nullable Place checked;
+    private @Nullable TarLocation checked;
 
     /** @param countsBlocks whether the drive's positions are of use */
     Head(Drive drive, Label label, boolean countsBlocks) {
@@ -46,7 +46,7 @@ final class Head {
     }
 
     static long positionOf(Drive drive) throws IOException {
-        return drive.position().map(Drive.Position::block).orElse(Place.UNKNOWN);
+        return drive.position().map(Drive.Position::block).orElse(TarLocation.UNKNOWN);
     }
 
     /** Whether the failure is one of this spot of the tape, and not of the drive. */
@@ -64,7 +64,7 @@ final class Head {
         return label;
     }
 
-    /** The position of the first block of this tape file, or {@link Place#UNKNOWN}. */
+    /** The position of the first block of this tape file, or {@link TarLocation#UNKNOWN}. */
     long fileStart() {
         return fileStart;
     }
@@ -167,7 +167,7 @@ final class Head {
     }
 
     /** Goes behind the first block of an archive, and checks that its header is there. */
-    void find(Place place) throws IOException {
+    void find(TarLocation place) throws IOException {
         if (!isAtStartOf(place.fileNumber()) && locate(place.fileNumber(), place.position(), 0)) {
             try {
                 if (readsHeaderOf(place)) {
@@ -187,7 +187,7 @@ final class Head {
     }
 
     /** A block of an archive. Valid until the next call. */
-    MemorySegment blockOf(Place place, long number) throws IOException {
+    MemorySegment blockOf(TarLocation place, long number) throws IOException {
         if (!place.equals(checked) || (number < nearest() && !locate(file, fileStart, number))) {
             findOrPassHeader(place, number);
         }
@@ -203,7 +203,7 @@ final class Head {
         return buffer;
     }
 
-    RefusedException missing(Place place, String how) {
+    RefusedException missing(TarLocation place, String how) {
         return new RefusedException(
                 Reason.ARCHIVE_MISSING,
                 "cartridge " + label.barcode() + ": archive " + Line.ofId(place.id()) + " in tape file "
@@ -217,7 +217,7 @@ final class Head {
     }
 
     /** An unreadable header need not cost the whole archive: the sums of its parts still tell what is right. */
-    private void findOrPassHeader(Place place, long number) throws IOException {
+    private void findOrPassHeader(TarLocation place, long number) throws IOException {
         try {
             find(place);
         } catch (TapeException e) {
@@ -229,7 +229,7 @@ final class Head {
     }
 
     /** Nor need a damaged block on the way cost the one that is wanted. */
-    private int readTowards(Place place, long number) throws IOException {
+    private int readTowards(TarLocation place, long number) throws IOException {
         boolean onTheWay = block < number;
         try {
             return read();
@@ -242,7 +242,7 @@ final class Head {
         }
     }
 
-    private boolean readsHeaderOf(Place place) throws IOException {
+    private boolean readsHeaderOf(TarLocation place) throws IOException {
         Header header = read() > 0 ? Header.parse(buffered(), place.labelling(), place.fileNumber()) : null;
         checked = header != null && header.id() == place.id() ? place : null;
         return checked != null;
@@ -251,7 +251,7 @@ final class Head {
     /** Notes that the tape stands at the start of this tape file. */
     void enter(int fileNumber) throws IOException {
         forget();
-        fileStart = countsBlocks ? positionOf(drive) : Place.UNKNOWN;
+        fileStart = countsBlocks ? positionOf(drive) : TarLocation.UNKNOWN;
         file = fileNumber;
         block = 0;
     }

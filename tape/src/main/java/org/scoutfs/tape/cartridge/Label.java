@@ -71,8 +71,8 @@ public record Label(String store, String barcode, long labelling, int blockBytes
     }
 
     /** What stands for the last confirmed archive while there is none. */
-    public Place place() {
-        return new Place(labelling, 0, labelling, Place.UNKNOWN, 1);
+    public TarLocation place() {
+        return new TarLocation(labelling, 0, labelling, TarLocation.UNKNOWN, 1);
     }
 
     byte[] block() {

@@ -35,7 +35,7 @@ final class LabelFile {
         }
         long before = Head.positionOf(drive);
         readFilemark(Arena.ofAuto().allocate(label.blockBytes(), 4096));
-        Head head = new Head(drive, label, before != Place.UNKNOWN && Head.positionOf(drive) == before + 1);
+        Head head = new Head(drive, label, before != TarLocation.UNKNOWN && Head.positionOf(drive) == before + 1);
         head.enter(1);
         return head;
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param archive present if a sound index was found, also among damaged blocks
  * @param problem empty if it is sound
  */
-public record TapeFile(int number, State state, @Nullable Archive archive, String problem) {
+public record TapeFile(int number, State state, @Nullable TarFile archive, String problem) {
     /** Only a torn file is ever overwritten. */
     public enum State {
         /** Every block was read and is as it was written, and the filemark is there. */

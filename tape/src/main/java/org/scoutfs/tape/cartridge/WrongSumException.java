@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class WrongSumException extends IOException {
     private static final long serialVersionUID = 1;
 
-    WrongSumException(Label label, Place place, Member member, Member.Part part) {
+    WrongSumException(Label label, TarLocation place, Member member, Member.Part part) {
         super("cartridge " + label.barcode() + ", tape file " + place.fileNumber() + ": part " + part.number() + " of "
                 + member.file().path() + " has the wrong SHA-256");
     }

@@ -13,17 +13,17 @@ import java.util.function.BiConsumer;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Appender;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.BytePath;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Contents;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.Place;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TapeFile;
+import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.cartridge.TarLocation;
 import org.scoutfs.tape.cartridge.Transfer;
 import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Identity;
@@ -47,7 +47,7 @@ public final class Selftest {
     private final Stop stop;
     private final BiConsumer<String, String> report;
     private final Noise noise;
-    private final List<Archive> archives = new ArrayList<>();
+    private final List<TarFile> archives = new ArrayList<>();
     private long files;
     private long writtenBytes;
 
@@ -135,10 +135,10 @@ public final class Selftest {
     private void readByNumber(Cartridge cartridge) throws IOException {
         long start = now();
         long readBytes = 0;
-        for (Archive archive : archives) {
-            Place place = archive.place();
-            Place numberOnly =
-                    new Place(place.labelling(), place.fileNumber(), place.id(), Place.UNKNOWN, place.blocks());
+        for (TarFile archive : archives) {
+            TarLocation place = archive.place();
+            TarLocation numberOnly = new TarLocation(
+                    place.labelling(), place.fileNumber(), place.id(), TarLocation.UNKNOWN, place.blocks());
             for (Member member : archive.members()) {
                 readBytes += verify(cartridge, numberOnly, member);
             }
@@ -152,11 +152,11 @@ public final class Selftest {
     /** Asks the drive itself: a cartridge's reader would make up for a wrong LOCATE in silence. */
     private void locate(Label label) throws IOException {
         List<Long> nanos = new ArrayList<>();
-        for (Archive archive : archives.reversed()) {
+        for (TarFile archive : archives.reversed()) {
             stop.check();
-            Place place = archive.place();
+            TarLocation place = archive.place();
             long start = now();
-            if (place.position() == Place.UNKNOWN || !drive.locate(place.position())) {
+            if (place.position() == TarLocation.UNKNOWN || !drive.locate(place.position())) {
                 report.accept("read by LOCATE", "not supported");
                 return;
             }
@@ -170,7 +170,7 @@ public final class Selftest {
             }
         }
         Cartridge cartridge = Cartridge.open(drive, STORE);
-        for (Archive archive : archives.reversed()) {
+        for (TarFile archive : archives.reversed()) {
             verify(cartridge, archive.place(), archive.members().getFirst());
         }
         report.accept("read by LOCATE", nanos.size() + " archives, longest seek " + seconds(Collections.max(nanos)));
@@ -242,7 +242,7 @@ public final class Selftest {
                 Math.min(archiveBytes, usual.archiveBytes()),
                 usual.batchBytes(),
                 usual.ringBlocks());
-        Place last = archives.isEmpty()
+        TarLocation last = archives.isEmpty()
                 ? cartridge.label().place()
                 : archives.getLast().place();
         return cartridge.append(host, last, STORE, limits, archives::add);
@@ -284,7 +284,7 @@ public final class Selftest {
     }
 
     /** @return how many bytes were compared */
-    private long verify(Cartridge cartridge, Place place, Member member) throws IOException {
+    private long verify(Cartridge cartridge, TarLocation place, Member member) throws IOException {
         long[] compared = {0};
         cartridge.read(place, member, (offset, bytes) -> {
             stop.check();

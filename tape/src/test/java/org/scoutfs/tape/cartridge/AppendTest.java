@@ -118,8 +118,8 @@ class AppendTest {
     @Test
     void refusesIfTheLastArchiveIsAnotherOrCutShort() throws IOException {
         bench.label().writeArchives(2);
-        Place last = bench.last();
-        Place other = new Place(last.labelling(), 2, last.id() + 1, last.position(), last.blocks());
+        TarLocation last = bench.last();
+        TarLocation other = new TarLocation(last.labelling(), 2, last.id() + 1, last.position(), last.blocks());
         assertRefused(Reason.ARCHIVE_MISSING, () -> bench.cartridge.append(host, other, "w", Bench.TINY, _ -> {}));
         bench.drive.locate(last.position() + 2);
         bench.drive.writeFilemark();
@@ -249,7 +249,7 @@ class AppendTest {
                     .hasMessageContaining("full");
         }
         assertThat(small.confirmed)
-                .flatMap(Archive::members)
+                .flatMap(TarFile::members)
                 .map(member -> member.file().inode())
                 .containsExactly(1L);
     }

@@ -22,7 +22,7 @@ final class Bench {
     final SimulatedCartridge tape;
     final SimulatedDrive device;
     final Drive drive;
-    final List<Archive> confirmed = new ArrayList<>();
+    final List<TarFile> confirmed = new ArrayList<>();
     Cartridge cartridge;
 
     Bench(Host host, Timing timing, SimulatedCartridge tape) {
@@ -46,7 +46,7 @@ final class Bench {
         return this;
     }
 
-    Place last() {
+    TarLocation last() {
         return confirmed.isEmpty()
                 ? cartridge.label().place()
                 : confirmed.getLast().place();
@@ -82,7 +82,7 @@ final class Bench {
     }
 
     /** Copies a member to its place in the file. */
-    void readInto(byte[] file, Archive archive, Member member) throws IOException {
+    void readInto(byte[] file, TarFile archive, Member member) throws IOException {
         cartridge.read(
                 archive.place(),
                 member,
@@ -90,7 +90,7 @@ final class Bench {
     }
 
     void readInto(byte[] bytes, SourceFile file) throws IOException {
-        for (Archive archive : confirmed) {
+        for (TarFile archive : confirmed) {
             for (Member member : archive.members()) {
                 if (member.file().equals(file) && !member.isVoid()) {
                     readInto(bytes, archive, member);

@@ -25,9 +25,9 @@ final class FailingSite {
         final SimulatedCartridge tape;
 
         /** Whatever was confirmed, also if the caller was killed before it had recorded that. */
-        final List<Archive> confirmed = new ArrayList<>();
+        final List<TarFile> confirmed = new ArrayList<>();
 
-        Place last;
+        TarLocation last;
 
         Volume(SimulatedCartridge tape) {
             this.tape = tape;
@@ -186,7 +186,7 @@ final class FailingSite {
         return true;
     }
 
-    private void record(Volume volume, Archive archive) {
+    private void record(Volume volume, TarFile archive) {
         volume.confirmed.add(archive);
         if (kills > 0 && random.nextInt(8) == 0) {
             kills--;
@@ -248,7 +248,7 @@ final class FailingSite {
     private static void readAll(Cartridge cartridge, Volume volume, Map<SourceFile, byte[]> read) throws IOException {
         List<TapeFile> found = new ArrayList<>();
         cartridge.scan(found::add);
-        for (Archive archive : volume.confirmed.reversed()) {
+        for (TarFile archive : volume.confirmed.reversed()) {
             int number = archive.place().fileNumber();
             assertThat(found.get(number - 1)).isEqualTo(new TapeFile(number, TapeFile.State.SOUND, archive, ""));
             for (Member member : archive.members()) {

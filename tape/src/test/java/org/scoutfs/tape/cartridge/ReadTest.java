@@ -34,7 +34,7 @@ class ReadTest {
         host.close();
     }
 
-    private byte[] range(Place place, Member member, long from, long to) throws IOException {
+    private byte[] range(TarLocation place, Member member, long from, long to) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         bench.cartridge.read(place, member, from, to, (offset, bytes) -> {
             assertThat(offset).isEqualTo(from + read.size());
@@ -94,10 +94,10 @@ class ReadTest {
     @Test
     void findsAnArchiveWhoseRecordedPositionIsWrong() throws IOException {
         List<MadeFile> files = bench.label().writeArchives(3);
-        Archive archive = bench.confirmed.get(1);
-        Place right = archive.place();
+        TarFile archive = bench.confirmed.get(1);
+        TarLocation right = archive.place();
         for (long position : new long[] {0, 2, right.position() - 1, right.position() + 1, 1 << 20}) {
-            Place wrong = new Place(right.labelling(), 2, right.id(), position, right.blocks());
+            TarLocation wrong = new TarLocation(right.labelling(), 2, right.id(), position, right.blocks());
             assertThat(range(wrong, archive.members().getFirst(), 0, 13_000)).isEqualTo(files.get(2).bytes);
         }
     }
@@ -105,7 +105,7 @@ class ReadTest {
     @Test
     void givesNoByteOfAPartThatTheDriveHasChanged() throws IOException {
         bench.label().writeArchives(2);
-        Archive archive = bench.confirmed.getFirst();
+        TarFile archive = bench.confirmed.getFirst();
         Member member = archive.members().getFirst();
         long at = member.offset() + 2048;
         bench.tape.corrupt(archive.place().position() + at / Bench.BLOCK, (int) (at % Bench.BLOCK));
@@ -147,7 +147,7 @@ class ReadTest {
             List<TapeFile> found = damaged.scan();
             assertThat(found).hasSize(6);
             for (int i = 0; i < 6; i++) {
-                Place place = damaged.confirmed.get(i).place();
+                TarLocation place = damaged.confirmed.get(i).place();
                 boolean hit = first <= place.position() + place.blocks() && first + length > place.position();
                 assertThat(found.get(i).state()).isEqualTo(hit ? DAMAGED : SOUND);
                 if (!hit) {
@@ -161,7 +161,7 @@ class ReadTest {
     @ValueSource(strings = {"header", "filemark", "header without LOCATE"})
     void aScanThatBeginsBehindADamagedArchiveFindsTheLaterOnes(String damage) throws IOException {
         bench.label().writeArchives(4);
-        Place after = bench.confirmed.get(1).place();
+        TarLocation after = bench.confirmed.get(1).place();
         bench.tape.damage(after.position() + (damage.equals("filemark") ? after.blocks() : 0));
         if (damage.endsWith("LOCATE")) {
             bench.device.refuse(SimulatedDrive.LOCATE_10, SimulatedDrive.LOCATE_16);

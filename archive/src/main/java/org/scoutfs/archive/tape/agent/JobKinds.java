@@ -6,10 +6,10 @@ import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
 import org.scoutfs.archive.tape.jobs.RebuildJob;
 import org.scoutfs.archive.tape.jobs.TapeJob;
-import org.scoutfs.archive.tape.repack.CartridgeCheck;
-import org.scoutfs.archive.tape.repack.CartridgeUse;
-import org.scoutfs.archive.tape.repack.Losses;
-import org.scoutfs.archive.tape.repack.Repack;
+import org.scoutfs.archive.tape.maintenance.CartridgeCheck;
+import org.scoutfs.archive.tape.maintenance.CartridgeUse;
+import org.scoutfs.archive.tape.maintenance.Losses;
+import org.scoutfs.archive.tape.maintenance.Repack;
 
 /** What commands can ask of the process with the tape drives. */
 public final class JobKinds {

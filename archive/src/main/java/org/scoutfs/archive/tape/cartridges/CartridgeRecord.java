@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.host.WallTime;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.Place;
+import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.cartridge.TarLocation;
 
 /**
  * What a store knows of one of its cartridges.
@@ -33,7 +33,7 @@ import org.scoutfs.tape.cartridge.Place;
  */
 public record CartridgeRecord(
         Label label,
-        Place last,
+        TarLocation last,
         long bytes,
         long writtenSeconds,
         State state,
@@ -100,8 +100,8 @@ public record CartridgeRecord(
     }
 
     /** Unchanged for an archive that is not behind the last. */
-    CartridgeRecord appended(Archive archive) {
-        Place place = archive.place();
+    CartridgeRecord appended(TarFile archive) {
+        TarLocation place = archive.place();
         if (place.fileNumber() <= last.fileNumber()) {
             return this;
         }
@@ -231,7 +231,7 @@ public record CartridgeRecord(
                 new WallTime(fields.number("labelled_seconds"), (int) fields.number("labelled_nanos")));
         return new CartridgeRecord(
                 label,
-                new Place(
+                new TarLocation(
                         label.labelling(),
                         (int) fields.number("last_file"),
                         HexFormat.fromHexDigitsToLong(fields.text("last_id")),

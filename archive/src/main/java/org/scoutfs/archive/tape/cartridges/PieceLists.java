@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Where the members are that have an origin: later pieces, and copies that repack has made. There is a list for each
@@ -91,7 +91,7 @@ final class PieceLists {
     }
 
     /** Can be repeated. */
-    void add(Label label, Archive archive) throws IOException {
+    void add(Label label, TarFile archive) throws IOException {
         Map<String, List<String>> more = new TreeMap<>();
         for (Member member : archive.members()) {
             Address origin = member.origin();

@@ -18,10 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.Place;
+import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.cartridge.TarLocation;
 
 /**
  * The control data of one tape store. Only the process that has the drives changes it; others call {@link #forget} to
@@ -38,7 +38,7 @@ public final class TapeData {
     private final long storeId;
     private final CartridgeRecords cartridges;
     private final PieceLists lists;
-    private final Recent<String, Archive> indexes = new Recent<>(CACHED_INDEXES);
+    private final Recent<String, TarFile> indexes = new Recent<>(CACHED_INDEXES);
 
     /** A large file is opened again for each slice that is staged, and has a piece in many indexes. */
     private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
@@ -76,13 +76,13 @@ public final class TapeData {
     }
 
     /** Records an archive that is safe on a cartridge of the store. Can be repeated, and is if it was cut short. */
-    public void record(Label label, Archive archive) throws IOException {
+    public void record(Label label, TarFile archive) throws IOException {
         recordIndex(label, archive);
         cartridges.change(label, record -> record.appended(archive));
     }
 
     /** As {@link #record}, and leaves the record of the cartridge alone: the archives before it may be unknown. */
-    public void recordIndex(Label label, Archive archive) throws IOException {
+    public void recordIndex(Label label, TarFile archive) throws IOException {
         String name = Address.of(label, archive.place(), 0).archive();
         storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
         indexes.put(name, archive);
@@ -146,7 +146,7 @@ public final class TapeData {
     }
 
     /** Adds to the lists of pieces what they lack of a recorded archive. */
-    public void recordPieces(Label label, Archive archive) throws IOException {
+    public void recordPieces(Label label, TarFile archive) throws IOException {
         lists.add(label, archive);
     }
 
@@ -162,7 +162,7 @@ public final class TapeData {
      * Returns the last archive of a cartridge up to which the store has all indexes. That is before the last one of its
      * record if the warm place went back under an agent, which then wrote the record once more.
      */
-    public Place lastIndexed(CartridgeRecord record) throws IOException {
+    public TarLocation lastIndexed(CartridgeRecord record) throws IOException {
         Label label = record.label();
         BitSet files = new BitSet();
         indexed(label.barcode()).stream()
@@ -172,7 +172,7 @@ public final class TapeData {
         if (last >= record.last().fileNumber()) {
             return record.last();
         }
-        Archive archive = last == 0 ? null : archive(label, last);
+        TarFile archive = last == 0 ? null : archive(label, last);
         return archive == null ? CartridgeRecord.of(label).last() : archive.place();
     }
 
@@ -198,7 +198,7 @@ public final class TapeData {
     }
 
     private void remove(Address index) throws IOException {
-        Archive archive = archive(index);
+        TarFile archive = archive(index);
         Set<String> origins = new TreeSet<>();
         for (Member member : archive == null ? List.<Member>of() : archive.members()) {
             if (member.origin() != null) {
@@ -223,17 +223,17 @@ public final class TapeData {
     }
 
     /** Null if its index is missing or damaged. */
-    public @Nullable Archive archive(Label label, int fileNumber) throws IOException {
+    public @Nullable TarFile archive(Label label, int fileNumber) throws IOException {
         return archive(address(label, fileNumber));
     }
 
     /** The archive with an address; null if its index is missing or damaged. */
-    public @Nullable Archive archive(Address address) throws IOException {
-        Archive archive = indexes.get(address.archive());
+    public @Nullable TarFile archive(Address address) throws IOException {
+        TarFile archive = indexes.get(address.archive());
         if (archive == null) {
             try {
                 String text = new String(storage.get(ARCHIVES + address.archive()), US_ASCII);
-                archive = Archive.parse(text, address.labelling(), address.fileNumber());
+                archive = TarFile.parse(text, address.labelling(), address.fileNumber());
             } catch (NoSuchFileException | IllegalArgumentException e) {
                 return null;
             }
@@ -329,7 +329,7 @@ public final class TapeData {
 
     /** Null unless the index has that piece of that copy at an address. */
     public @Nullable TapePiece pieceAt(Address address, Address origin, int number) throws IOException {
-        Archive archive = archive(address);
+        TarFile archive = archive(address);
         Member member = archive == null ? null : memberAt(archive, address.offset());
         return archive != null
                         && member != null
@@ -340,7 +340,7 @@ public final class TapeData {
                 : null;
     }
 
-    private static @Nullable Member memberAt(Archive archive, long offset) {
+    private static @Nullable Member memberAt(TarFile archive, long offset) {
         List<Member> members = archive.members();
         for (int from = 0, to = members.size(); from < to; ) {
             int middle = (from + to) >>> 1;

@@ -2,7 +2,7 @@ package org.scoutfs.archive.tape.cartridges;
 
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.Place;
+import org.scoutfs.tape.cartridge.TarLocation;
 
 /** A member, and the archive that has it. */
-public record TapePiece(Address address, Place archive, Member member) {}
+public record TapePiece(Address address, TarLocation archive, Member member) {}

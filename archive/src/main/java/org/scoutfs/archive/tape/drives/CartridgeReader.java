@@ -3,8 +3,8 @@ package org.scoutfs.archive.tape.drives;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
@@ -12,12 +12,12 @@ import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.layout.TapeReader;
 import org.scoutfs.error.Reason;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.cartridge.TapeFile;
+import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.WrongSumException;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Mount;
@@ -52,19 +52,19 @@ public final class CartridgeReader implements TapeReader {
     }
 
     @Override
-    public void read(long storeId, Place place, TapePiece piece, Member.Part part, MemorySegment to)
+    public void read(long storeId, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
         requireHere(storeId, place, piece.address());
         read(piece, part, to);
     }
 
     @Override
-    public void readIndex(long storeId, Place place, Address archive) throws IOException {
+    public void readIndex(long storeId, CopyLocation place, Address archive) throws IOException {
         requireHere(storeId, place, archive);
         readIndex(archive);
     }
 
-    private void requireHere(long storeId, Place place, Address address) throws OnTapeException {
+    private void requireHere(long storeId, CopyLocation place, Address address) throws OnTapeException {
         if (storeId != data.storeId() || address.labelling() != label.labelling()) {
             throw new OnTapeException(storeId, place, address);
         }
@@ -95,7 +95,7 @@ public final class CartridgeReader implements TapeReader {
         } catch (DamagedObjectException e) {
             found[0] = null;
         }
-        Archive archive = found[0] == null ? null : found[0].archive();
+        TarFile archive = found[0] == null ? null : found[0].archive();
         if (archive == null) {
             data.noteWithoutIndex(address);
         } else {

@@ -10,11 +10,11 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Reason;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
-import org.scoutfs.tape.cartridge.Place;
 import org.scoutfs.tape.cartridge.TapeFile;
+import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.cartridge.TarLocation;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Mount;
 
@@ -34,7 +34,7 @@ public final class CartridgeScan {
     /** Tape files that are as the store has them. */
     private final BitSet sound = new BitSet();
 
-    private Place last;
+    private TarLocation last;
     private int next;
     private long bytes;
     private int recorded;
@@ -53,7 +53,7 @@ public final class CartridgeScan {
      * @param after it begins behind this archive
      * @param report gets a line for each damage
      */
-    public CartridgeScan(CartridgeTurns turns, Place after, Consumer<String> report, Consumer<String> progress) {
+    public CartridgeScan(CartridgeTurns turns, TarLocation after, Consumer<String> report, Consumer<String> progress) {
         this.report = report;
         this.progress = progress;
         this.data = turns.data();
@@ -139,7 +139,7 @@ public final class CartridgeScan {
         } catch (IOException e) {
             throw new Break(e);
         }
-        Archive archive = file.archive();
+        TarFile archive = file.archive();
         if (archive != null && sound.get(file.number())) {
             last = archive.place();
         }
@@ -151,8 +151,8 @@ public final class CartridgeScan {
 
     private void judge(TapeFile file) throws IOException {
         CartridgeRecord record = record();
-        Archive found = file.archive();
-        Archive known = data.archive(label, file.number());
+        TarFile found = file.archive();
+        TarFile known = data.archive(label, file.number());
         boolean behind = file.number() > record.last().fileNumber();
         if (file.state() == TapeFile.State.TORN && known == null && behind) {
             return;
@@ -179,14 +179,14 @@ public final class CartridgeScan {
                 + " of " + Math.max(file.number(), record.last().fileNumber()));
     }
 
-    private static boolean isSame(Archive one, Archive other) {
+    private static boolean isSame(TarFile one, TarFile other) {
         return one.place().id() == other.place().id() && one.members().equals(other.members());
     }
 
     /** No checksum covers the line with position and length. */
-    private static boolean isMisplaced(Place known, Place found) {
+    private static boolean isMisplaced(TarLocation known, TarLocation found) {
         return known.blocks() != found.blocks()
-                || found.position() != Place.UNKNOWN && known.position() != found.position();
+                || found.position() != TarLocation.UNKNOWN && known.position() != found.position();
     }
 
     public void damaged(String why) throws IOException {

@@ -20,12 +20,12 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.Appender;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.cartridge.TapeFile;
+import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.Transfer;
 import org.scoutfs.tape.cartridge.UnknownFilesException;
 import org.scoutfs.tape.device.Reaction;
@@ -61,7 +61,7 @@ public final class CartridgeWriter implements AutoCloseable {
     /** Gets each archive when it is safe on tape and recorded in the store, in order. */
     @FunctionalInterface
     public interface Listener {
-        void confirmed(Label label, Archive archive) throws IOException;
+        void confirmed(Label label, TarFile archive) throws IOException;
     }
 
     private record Loaded(Mount mount, Label label, Appender appender, long sinceNanos) {}

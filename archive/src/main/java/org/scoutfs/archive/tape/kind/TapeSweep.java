@@ -18,8 +18,8 @@ import org.scoutfs.archive.prune.Sweeper;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
@@ -27,9 +27,9 @@ import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Decides each copy in a tape store, by the indexes, and notes those that nothing needs for repack. All pieces with one
@@ -54,7 +54,14 @@ final class TapeSweep implements AutoCloseable {
 
     /** @param seconds when its index was recorded, by the clock of the store */
     private record Piece(
-            Place.Part origin, long ino, long version, long seconds, int number, boolean last, Address at, long bytes) {
+            CopyLocation.Part origin,
+            long ino,
+            long version,
+            long seconds,
+            int number,
+            boolean last,
+            Address at,
+            long bytes) {
         String line() {
             return Sweep.key(origin) + ino + " " + version + " " + seconds + " " + number + " " + last + " " + at + " "
                     + bytes;
@@ -63,7 +70,7 @@ final class TapeSweep implements AutoCloseable {
         static Piece parse(String line) {
             String[] words = line.split(" ", -1);
             return new Piece(
-                    new Place.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0),
+                    new CopyLocation.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0),
                     Long.parseLong(words[2]),
                     Long.parseLong(words[3]),
                     Long.parseLong(words[4]),
@@ -112,7 +119,7 @@ final class TapeSweep implements AutoCloseable {
         if (address == null || cartridge == null) {
             return;
         }
-        Archive archive = data.archive(address);
+        TarFile archive = data.archive(address);
         if (archive == null) {
             store.checkPresent();
             report.problem(report.where(index.name()) + " is damaged, and its copies stay: 'scoutfs tape verify "
@@ -125,7 +132,7 @@ final class TapeSweep implements AutoCloseable {
                 Address at = Address.of(cartridge.label(), archive.place(), member.offset());
                 Address origin = Objects.requireNonNullElse(member.origin(), at);
                 pieces.add(new Piece(
-                                new Place.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), 0),
+                                new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), 0),
                                 member.file().inode(),
                                 member.file().dataVersion(),
                                 index.modifiedSeconds(),
@@ -160,7 +167,7 @@ final class TapeSweep implements AutoCloseable {
         // The writer may go on with an unfinished copy after days without a cartridge, and then record it.
         long recordable = copy.stream().anyMatch(Piece::last) ? written : Math.max(written, writingSeconds);
         ObjectStorage.Info index = new ObjectStorage.Info(first.origin.object(), 0, recordable);
-        Place place = new Place(new ObjectName(first.ino, first.version, ""), first.origin);
+        CopyLocation place = new CopyLocation(new ObjectName(first.ino, first.version, ""), first.origin);
         boolean needed = written > cutOff
                 || sweep.needs(
                         first.origin,
@@ -176,7 +183,7 @@ final class TapeSweep implements AutoCloseable {
     }
 
     /** If the record leads nowhere, a copy that was written twice may be the only one. */
-    private boolean isNamed(Place copy, ArchiveRecord record) throws IOException {
+    private boolean isNamed(CopyLocation copy, ArchiveRecord record) throws IOException {
         Address origin = TapeObject.origin(record.place());
         return origin != null
                 && (origin.equals(TapeObject.origin(copy))

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
@@ -61,7 +61,7 @@ public final class FetchedCopies implements TapeReader {
     }
 
     @Override
-    public void read(long storeId, Place place, TapePiece piece, Member.Part part, MemorySegment to)
+    public void read(long storeId, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
         Member member = piece.member();
         int index = Collections.binarySearch(member.parts(), part, Comparator.comparingLong(Member.Part::number));
@@ -79,7 +79,7 @@ public final class FetchedCopies implements TapeReader {
     }
 
     @Override
-    public void readIndex(long storeId, Place place, Address archive) throws IOException {
+    public void readIndex(long storeId, CopyLocation place, Address archive) throws IOException {
         ObjectStorage.Info result = storage.info(RESULTS + key(origin));
         if (result != null && result.bytes() > 0) {
             throw new RejectedObjectException(new String(storage.get(RESULTS + key(origin)), UTF_8));
@@ -87,7 +87,7 @@ public final class FetchedCopies implements TapeReader {
         throw missing(storeId, place, archive);
     }
 
-    private OnTapeException missing(long storeId, Place place, Address address) throws IOException {
+    private OnTapeException missing(long storeId, CopyLocation place, Address address) throws IOException {
         if (orders) {
             order(storage, origin);
         }

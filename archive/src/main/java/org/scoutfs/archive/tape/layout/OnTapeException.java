@@ -1,6 +1,6 @@
 package org.scoutfs.archive.tape.layout;
 
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.tape.cartridge.Address;
 
@@ -11,7 +11,7 @@ public final class OnTapeException extends UnloadedException {
     private final transient Address address;
 
     /** @param address of the piece that is needed next */
-    public OnTapeException(long store, Place place, Address address) {
+    public OnTapeException(long store, CopyLocation place, Address address) {
         super(store, place, "the cartridge " + address.barcode());
         this.address = address;
     }

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.Layout;
 import org.scoutfs.archive.store.MediumState;
 import org.scoutfs.archive.store.ObjectBytes;
 import org.scoutfs.archive.store.ObjectWriter;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
@@ -58,7 +58,7 @@ public final class TapeLayout implements Layout {
 
     /** What this process remembers does not count: another host may have changed the state. */
     @Override
-    public MediumState mediumState(Place place) throws IOException {
+    public MediumState mediumState(CopyLocation place) throws IOException {
         Address origin = TapeObject.origin(place);
         return switch (origin == null ? CartridgeRecord.State.OPEN : new TapeData(storage, storeId).stateOf(origin)) {
             case OPEN, FULL -> MediumState.TRUSTED;
@@ -74,13 +74,13 @@ public final class TapeLayout implements Layout {
     }
 
     @Override
-    public ObjectBytes openEarlier(Place place) throws IOException {
+    public ObjectBytes openEarlier(CopyLocation place) throws IOException {
         Address origin = TapeObject.origin(place);
         return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, false));
     }
 
     @Override
-    public void loadEarlier(Place place) throws IOException {
+    public void loadEarlier(CopyLocation place) throws IOException {
         if (!storage.isLocked(ArchiveStore.LOCK)) {
             throw new RejectedObjectException("it is on tape, and no agent of " + location + " runs: start it on "
                     + ShownText.of(hostWithDrives()) + ", which has the drives");
@@ -104,11 +104,11 @@ public final class TapeLayout implements Layout {
                 + " is a tape store, which only its agent writes; 'scoutfs tape repack' replaces damaged copies");
     }
 
-    private Copy find(Place place) throws IOException {
+    private Copy find(CopyLocation place) throws IOException {
         return find(place, TapeReader.NONE);
     }
 
-    private Copy find(Place place, TapeReader reader) throws IOException {
+    private Copy find(CopyLocation place, TapeReader reader) throws IOException {
         Address origin = TapeObject.origin(place);
         if (origin == null) {
             throw new DamagedObjectException(
@@ -139,7 +139,7 @@ public final class TapeLayout implements Layout {
     }
 
     /** Until then no copy counts as damaged. */
-    private void requireAllSeen(Place place) throws IOException {
+    private void requireAllSeen(CopyLocation place) throws IOException {
         List<String> unseen = data.cartridges().all().stream()
                 .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
                 .map(CartridgeRecord::barcode)
@@ -153,12 +153,12 @@ public final class TapeLayout implements Layout {
         }
     }
 
-    private String where(Place place) {
+    private String where(CopyLocation place) {
         return location + "/" + place.in();
     }
 
     @Override
-    public ObjectBytes open(Place place) throws IOException {
+    public ObjectBytes open(CopyLocation place) throws IOException {
         Address origin = throughOwner ? TapeObject.origin(place) : null;
         return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, true));
     }
@@ -167,7 +167,7 @@ public final class TapeLayout implements Layout {
         throughOwner = on;
     }
 
-    ObjectBytes open(Place place, TapeReader reader) throws IOException {
+    ObjectBytes open(CopyLocation place, TapeReader reader) throws IOException {
         Copy copy = find(place, reader);
         return new ObjectBytes() {
             @Override
@@ -202,14 +202,14 @@ public final class TapeLayout implements Layout {
 
     /** The index that has the first piece. */
     @Override
-    public ObjectStorage.Info inspect(Place place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         Copy copy = find(place);
         String index = TapeData.ARCHIVES + copy.pieces.getFirst().address().archive();
         return new ObjectStorage.Info(index, copy.object.bytes(), 0, true, "");
     }
 
     @Override
-    public void requireTrusted(Place place) throws IOException {
+    public void requireTrusted(CopyLocation place) throws IOException {
         for (TapePiece piece : find(place).pieces) {
             CartridgeRecord cartridge = data.cartridgeOf(piece.address());
             if (cartridge == null || !cartridge.isTrusted()) {
@@ -227,7 +227,7 @@ public final class TapeLayout implements Layout {
     }
 
     @Override
-    public @Nullable Place search(long ino, long version) {
+    public @Nullable CopyLocation search(long ino, long version) {
         return null;
     }
 }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.ObjectTable;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
@@ -36,13 +36,14 @@ public final class TapeObject {
     }
 
     /** For the record of the file. It stays true when the pieces are moved. */
-    public Place place(Address origin) {
-        return new Place(name(), new Place.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), contentBytes));
+    public CopyLocation place(Address origin) {
+        return new CopyLocation(
+                name(), new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), contentBytes));
     }
 
     /** Where the first piece of a copy was first written; null if it is not on tape. */
-    public static @Nullable Address origin(Place place) {
-        Place.Part part = place.in();
+    public static @Nullable Address origin(CopyLocation place) {
+        CopyLocation.Part part = place.in();
         return part == null || !part.object().startsWith(TapeData.ARCHIVES)
                 ? null
                 : Address.parse(part.object().substring(TapeData.ARCHIVES.length()) + "@" + part.offset());

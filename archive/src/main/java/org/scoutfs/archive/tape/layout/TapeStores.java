@@ -2,7 +2,7 @@ package org.scoutfs.archive.tape.layout;
 
 import java.io.IOException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
@@ -26,7 +26,7 @@ public final class TapeStores {
     }
 
     /** As {@link ArchiveStore#open(Place)}, with a reader for the contents. */
-    public static StoredObject open(ArchiveStore store, Place place, TapeReader reader) throws IOException {
+    public static StoredObject open(ArchiveStore store, CopyLocation place, TapeReader reader) throws IOException {
         return store.open(place, at -> layout(store).open(at, reader));
     }
 

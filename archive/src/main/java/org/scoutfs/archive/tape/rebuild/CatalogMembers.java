@@ -18,10 +18,10 @@ import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.library.AbsentException;
 import org.scoutfs.tape.library.Library;
 
@@ -53,7 +53,7 @@ final class CatalogMembers {
         Label label = record.label();
         for (int number = 1; number <= record.last().fileNumber(); number++) {
             watch.requireGoingOn();
-            Archive archive = data.archive(new Address(label.barcode(), label.labelling(), number, 0));
+            TarFile archive = data.archive(new Address(label.barcode(), label.labelling(), number, 0));
             for (Member member : archive == null ? List.<Member>of() : archive.members()) {
                 if (!member.isVoid()) {
                     visitor.member(new Address(label.barcode(), label.labelling(), number, member.offset()), member);

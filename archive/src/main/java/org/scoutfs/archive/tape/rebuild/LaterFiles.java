@@ -16,7 +16,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
@@ -30,10 +30,10 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.BytePath;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Gives a rebuilt catalog the files that went to tape too late for its latest state. The indexes have their paths,
@@ -82,7 +82,7 @@ final class LaterFiles {
 
     private void search(TapeData store, CartridgeRecord cartridge) throws FsException, IOException {
         for (int number = cartridge.last().fileNumber(); number > 0; number--) {
-            Archive archive = store.archive(cartridge.label(), number);
+            TarFile archive = store.archive(cartridge.label(), number);
             if (archive == null) {
                 continue;
             }
@@ -101,7 +101,7 @@ final class LaterFiles {
     /** The time of its origin counts: a repack also copies files that were removed long ago. */
     private void consider(TapeData store, Address origin, Member last) throws FsException, IOException {
         SourceFile file = last.file();
-        Archive first = store.archive(origin);
+        TarFile first = store.archive(origin);
         if (first == null || !isLacking(store, file, first.written().seconds())) {
             return;
         }
@@ -116,7 +116,8 @@ final class LaterFiles {
             before = new Found(file, first.written().seconds(), new TreeMap<>());
             found.put(file.inode(), before);
         }
-        Place place = new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
+        CopyLocation place =
+                new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
         before.records.putIfAbsent(
                 store.storeId(),
                 new ArchiveRecord(

@@ -18,7 +18,7 @@ import org.scoutfs.archive.stage.Backoff;
 import org.scoutfs.archive.stage.RecallLane;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.drives.Libraries;
@@ -270,7 +270,7 @@ public final class TapeRecalls {
     }
 
     private static boolean hasMoved(Entry entry, Spot spot) throws IOException {
-        Place place = entry.file.placeIn(spot.store());
+        CopyLocation place = entry.file.placeIn(spot.store());
         Address origin = place == null ? null : TapeObject.origin(place);
         TapeData data = TapeStores.data(spot.store());
         return origin == null

@@ -24,8 +24,8 @@ import org.scoutfs.archive.stage.Recaller.Piece;
 import org.scoutfs.archive.stage.RequestMarks;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.Place;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnloadedException;
@@ -177,7 +177,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
         for (Stop stop : run) {
             OfflineFile file = stop.entry().file;
-            Place place = file.placeIn(tape.store());
+            CopyLocation place = file.placeIn(tape.store());
             if (!file.simple() || place == null || !requested.contains(file.ino())) {
                 continue;
             }
@@ -295,7 +295,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     /** The search for a piece may take hours, so it gives way between two archives. */
     @Override
-    public void readIndex(long store, Place place, Address archive) throws IOException {
+    public void readIndex(long store, CopyLocation place, Address archive) throws IOException {
         try {
             if (givesWay(Objects.requireNonNull(mounted))) {
                 throw new OnTapeException(store, place, archive);
@@ -307,7 +307,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
     }
 
     @Override
-    public void read(long store, Place place, TapePiece piece, Member.Part part, MemorySegment to) throws IOException {
+    public void read(long store, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
+            throws IOException {
         Map<String, String> damaged = Objects.requireNonNull(current).damaged;
         String why = damaged.isEmpty() ? null : damaged.get(piece.address() + " " + part.number());
         if (why != null) {

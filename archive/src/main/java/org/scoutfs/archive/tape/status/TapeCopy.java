@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Place;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
+import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * What the control data says about a copy on tape.
@@ -21,7 +21,7 @@ import org.scoutfs.tape.cartridge.Archive;
  * @param verifiedSeconds Unix time since which all its pieces were read; 0 if one never was
  */
 public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeconds) {
-    public static TapeCopy of(ArchiveStore store, Place place) throws IOException {
+    public static TapeCopy of(ArchiveStore store, CopyLocation place) throws IOException {
         Address origin = TapeObject.origin(place);
         List<TapePiece> pieces =
                 origin == null ? List.of() : TapeStores.data(store).pieces(origin);
@@ -37,7 +37,7 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
         for (TapePiece piece : pieces) {
             CartridgeRecord cartridge =
                     Objects.requireNonNull(TapeStores.data(store).cartridgeOf(piece.address()));
-            Archive archive = TapeStores.data(store).archive(piece.address());
+            TarFile archive = TapeStores.data(store).archive(piece.address());
             boolean read = archive != null && archive.written().seconds() <= cartridge.verifiedSeconds();
             barcodes.add(cartridge.barcode());
             suspect |= !cartridge.isTrusted();

@@ -35,11 +35,11 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Archive;
 import org.scoutfs.tape.cartridge.BytePath;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
+import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.Transfer;
 
 /**
@@ -240,7 +240,7 @@ final class TapeBatch implements AutoCloseable {
     }
 
     /** As {@link CartridgeWriter.Listener}. */
-    void confirmed(Label label, Archive archive) {
+    void confirmed(Label label, TarFile archive) {
         for (Member member : archive.members()) {
             long ino = member.file().inode();
             VolumeFile.State state = written.get(ino);

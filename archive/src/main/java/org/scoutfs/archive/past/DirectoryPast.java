@@ -1,0 +1,108 @@
+package org.scoutfs.archive.past;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.catalog.CatalogEntries;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.FsException;
+
+/**
+ * All entries that one directory had in a range of states, in the order of their positions. It checks no rights. One
+ * thread.
+ *
+ * <p>Within one history a directory gives each position once, and in ascending order. So the states that have an entry
+ * follow each other without a gap, and both the first and the last of them are found by bisection.
+ */
+final class DirectoryPast {
+    /** Each of these keeps one run of entries in memory. */
+    private static final int MAX_READERS = 64;
+
+    private final StateRow states;
+    private final long ino;
+    private final int last;
+    private final Map<Integer, Reader> readers = new HashMap<>();
+
+    /** The index of the state whose entries are being read. */
+    private int current;
+
+    private long position;
+
+    /** A cursor, and the entry that it has given last; that is null at the end of the directory. */
+    private record Reader(
+            CatalogLookup.Cursor cursor, @Nullable Entry entry) {}
+
+    /** @param position of the first entry to give */
+    DirectoryPast(StateRow states, long ino, int first, int last, long position) throws FsException, IOException {
+        this.states = states;
+        this.ino = ino;
+        this.last = last;
+        this.position = position;
+        this.current = firstWithPosition(first);
+    }
+
+    /** Returns the first state from an index on in which the directory had given the present position. */
+    private int firstWithPosition(int from) throws FsException, IOException {
+        return StateRow.firstWhere(from, last, index -> nextPosition(states, index, ino) > position);
+    }
+
+    /** Returns the position that the next entry of a directory would have got in a state; 0 before it was made. */
+    static long nextPosition(StateRow states, int index, long ino) throws FsException, IOException {
+        CatalogInode inode = states.lookup(index).inode(ino);
+        return inode == null ? 0 : inode.item().nextReaddirPos();
+    }
+
+    /** Returns null after the last entry. */
+    @Nullable
+    Entry next() throws FsException, IOException {
+        while (current <= last) {
+            Entry entry = atOrAfter(current, position);
+            if (entry != null) {
+                position = entry.pos() + 1;
+                return entry;
+            }
+            position = Math.max(position, nextPosition(states, current, ino));
+            current = firstWithPosition(current + 1);
+        }
+        return null;
+    }
+
+    /** Returns the first state of the range that has the entry which {@link #next} has just given. */
+    int firstState() {
+        return current;
+    }
+
+    /** Returns the last state of the range that has the entry which {@link #next} has just given. */
+    int lastState(Entry entry) throws FsException, IOException {
+        int gone = StateRow.firstWhere(current + 1, last, index -> {
+            Entry there = atOrAfter(index, entry.pos());
+            return there == null || there.pos() != entry.pos() || there.ino() != entry.ino();
+        });
+        return gone - 1;
+    }
+
+    /** Frees memory while the caller reads other directories. */
+    void rest() {
+        readers.clear();
+    }
+
+    /** @param from is never less than in the call before for that state */
+    private @Nullable Entry atOrAfter(int index, long from) throws FsException, IOException {
+        Reader reader = readers.get(index);
+        if (reader == null || reader.entry != null && from - reader.entry.pos() > CatalogEntries.POSITIONS) {
+            CatalogLookup.Cursor cursor = states.lookup(index).cursor(ino, from);
+            reader = new Reader(cursor, cursor.next());
+        }
+        while (reader.entry != null && reader.entry.pos() < from) {
+            reader = new Reader(reader.cursor, reader.cursor.next());
+        }
+        if (readers.size() == MAX_READERS) {
+            readers.clear();
+        }
+        readers.put(index, reader);
+        return reader.entry;
+    }
+}

@@ -1,0 +1,41 @@
+package org.scoutfs.archive.past;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.scoutfs.archive.record.GivenSum;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileStat;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
+
+/**
+ * Removes a {@link GivenSum} that is of an earlier version from a file that is about to be copied. The copy is a new
+ * inode without records, so the sum would apply again, and the copy would never count as archived.
+ */
+public final class ExpiredSum {
+    private ExpiredSum() {}
+
+    /** @param inode with its records */
+    public static CatalogInode removedFrom(long ino, CatalogInode inode) {
+        if (inode.xattrs().stream().noneMatch(ExpiredSum::isGivenSum)) {
+            return inode;
+        }
+        Map<String, String> attributes = new HashMap<>();
+        inode.xattrs().forEach(xattr -> attributes.put(NameText.decode(xattr.name()), NameText.decode(xattr.value())));
+        InodeItem item = inode.item();
+        FileStat stat = new FileStat(item.mode(), 0, 0, 0, item.atime(), item.mtime(), 1, item.size(), ino, 0, 0, 0);
+        FileFacts facts = new FileFacts(stat, item.dataVersion(), 0, Timespec.ZERO, attributes, List.of());
+        return GivenSum.earlier(facts, item.dataVersion()).isEmpty()
+                ? inode
+                : inode.withXattrs(inode.xattrs().stream()
+                        .filter(xattr -> !isGivenSum(xattr))
+                        .toList());
+    }
+
+    private static boolean isGivenSum(CatalogInode.Xattr xattr) {
+        return NameText.decode(xattr.name()).equals(FileFacts.GIVEN_SUM);
+    }
+}

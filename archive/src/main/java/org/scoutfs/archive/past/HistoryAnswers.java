@@ -1,0 +1,359 @@
+package org.scoutfs.archive.past;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.ask.Answerer;
+import org.scoutfs.archive.ask.Answerer.Refusal;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.past.EarlierFile.Step;
+import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
+import org.scoutfs.archive.past.HistoryQuestions.Page;
+import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.CorruptionException;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.ioctl.Asker;
+
+/**
+ * The agent's answers to {@link HistoryQuestions}, from the newest catalog that can be read and has an answer. All
+ * threads.
+ */
+public final class HistoryAnswers {
+    /** A catalog that is no further behind keeps its rank, so that the pages of one listing come from one catalog. */
+    private static final long LAG_SECONDS = 300;
+
+    private final StoreSet stores;
+    private final Follows follows;
+    private final PresentFiles present;
+    private final HostClock clock;
+    private final OpenStates open;
+
+    /** Says whether a catalog ends with the volume's present history. */
+    @FunctionalInterface
+    interface Follows {
+        boolean test(ArchiveStore store) throws FsException, IOException;
+
+        default boolean test(Inheritance inherited) throws FsException, IOException {
+            return false;
+        }
+    }
+
+    private record Found(String where, Catalog catalog, List<CatalogState> states) {
+        CatalogState latest() {
+            return states.getLast();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Reply {
+        /** Only reads the question. */
+        Messages.Writing to(Asker asker, Messages.In question) throws FsException, IOException;
+    }
+
+    private record Kind(String kind, Reply reply) implements Answerer {
+        @Override
+        public byte[] answer(Asker asker, byte[] question) throws FsException, IOException {
+            Messages.Writing answer;
+            try {
+                answer = reply.to(asker, new Messages.In(question));
+            } catch (IOException e) {
+                throw new Refusal(Errno.EINVAL, "the archive agent cannot read the question");
+            }
+            return Messages.of(answer);
+        }
+    }
+
+    @FunctionalInterface
+    private interface CatalogUse<T> {
+        /** Null: the next catalog is tried. */
+        @Nullable
+        T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
+    }
+
+    HistoryAnswers(StoreSet stores, Follows follows, PresentFiles present) {
+        this.stores = stores;
+        this.follows = follows;
+        this.present = present;
+        this.clock = stores.clock();
+        this.open = new OpenStates(clock);
+    }
+
+    public static List<Answerer> of(Volume volume, StoreSet stores) {
+        Follows follows = new Follows() {
+            @Override
+            public boolean test(ArchiveStore store) throws FsException, IOException {
+                return Ownership.isOwner(volume, store) && History.whyBroken(volume, store) == null;
+            }
+
+            @Override
+            public boolean test(Inheritance inherited) throws FsException, IOException {
+                return History.goesOn(volume, inherited.retired(), inherited.storage());
+            }
+        };
+        return new HistoryAnswers(stores, follows, PresentFiles.of(volume)).answerers();
+    }
+
+    List<Answerer> answerers() {
+        return List.of(
+                new Kind(Messages.LOG, this::log),
+                new Kind(Messages.FIND, this::find),
+                new Kind(Messages.LIST, this::list),
+                new Kind(Messages.READ, this::read),
+                new Kind(Messages.DELETED, this::deleted),
+                new Kind(Messages.BEGIN, (_, _) -> this::begin));
+    }
+
+    /**
+     * Returns the catalogs with states of the present history, in the order of the stores; inherited ones come last.
+     */
+    private List<Found> catalogs(List<IOException> failures) throws FsException {
+        List<Found> own = new ArrayList<>();
+        List<Found> inherited = new ArrayList<>();
+        for (ArchiveStore store : stores.answering()) {
+            try {
+                if (follows.test(store)) {
+                    own.add(found(store.storage()));
+                }
+                for (Inheritance one : stores.inheritances()) {
+                    if (one.heir().id() == store.id() && follows.test(one)) {
+                        inherited.add(found(one.storage()));
+                    }
+                }
+            } catch (IOException e) {
+                failures.add(failure(store.location(), e));
+            }
+        }
+        return Stream.concat(own.stream(), inherited.stream())
+                .filter(found -> !found.states.isEmpty())
+                .toList();
+    }
+
+    private Found found(ObjectStorage storage) throws IOException {
+        Catalog catalog = new Catalog(storage, clock);
+        return new Found(storage.location(), catalog, catalog.lastHistory());
+    }
+
+    private static IOException failure(String where, Exception why) {
+        return new IOException("cannot read the catalog in " + where + ": " + Reason.of(why), why);
+    }
+
+    private <T> @Nullable T first(CatalogUse<T> use) throws FsException, IOException {
+        return first(LAG_SECONDS, use);
+    }
+
+    /** @return null if no catalog has a result */
+    private <T> @Nullable T first(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
+        List<IOException> failures = new ArrayList<>();
+        List<Found> all = new ArrayList<>(catalogs(failures));
+        long newest = all.stream()
+                .mapToLong(found -> found.latest().unixSeconds())
+                .max()
+                .orElse(0);
+        CatalogState current = new CatalogState(Long.MAX_VALUE, 0, 0, 0);
+        all.sort(Comparator.comparing(
+                found -> newest - found.latest().unixSeconds() < lagSeconds ? current : found.latest(),
+                CatalogState.NEWEST_FIRST));
+        boolean any = false;
+        for (Found found : all) {
+            try {
+                T result = use.with(found.catalog, found.states);
+                if (result != null) {
+                    return result;
+                }
+                any = true;
+            } catch (IOException | CorruptionException e) {
+                failures.add(failure(found.where, e));
+            }
+        }
+        if (any) {
+            return null;
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getLast();
+        }
+        throw new Refusal(Errno.EOPNOTSUPP, "the archive has no catalog of this volume yet: ask the administrator");
+    }
+
+    private Messages.Writing log(Asker asker, Messages.In question) throws FsException, IOException {
+        AskedPath path = new AskedPath(asker, question.names());
+        int after = question.readInt();
+        return answer -> log(path, after, answer);
+    }
+
+    private void log(AskedPath path, int after, Messages.Out answer) throws FsException, IOException {
+        List<PathHistory.Moment> moments = first((catalog, states) -> {
+            List<PathHistory.Moment> found =
+                    new PathHistory(catalog, path, ContentsChoice::stored).page(states, after, Messages.MAX_MOMENTS);
+            return found.isEmpty() ? null : found;
+        });
+        answer.moments(moments == null ? List.of() : moments);
+    }
+
+    /** The answer is the same for all askers and paths, so it tells nothing of any file. */
+    private void begin(Messages.Out answer) throws FsException, IOException {
+        Long seconds = first((catalog, states) -> catalog.states().stream()
+                        .anyMatch(state -> state.number() < states.getFirst().number())
+                ? states.getFirst().unixSeconds()
+                : null);
+        answer.writeLong(seconds == null ? 0 : seconds);
+    }
+
+    private Messages.Writing deleted(Asker asker, Messages.In question) throws FsException, IOException {
+        List<byte[]> names = question.names();
+        long searchedIno = question.readLong();
+        List<Long> from = question.positions();
+        return answer -> {
+            DeletedPage page = Objects.requireNonNull(first((catalog, states) -> new DeletedSearch(
+                            new StateRow(catalog, states),
+                            asker,
+                            names,
+                            searchedIno,
+                            present,
+                            DeletedSearch.Limits.USUAL)
+                    .page(from)));
+            answer.deleted(page.files());
+            answer.positions(page.next());
+        };
+    }
+
+    private Messages.Writing find(Asker asker, Messages.In question) throws FsException, IOException {
+        List<byte[]> names = question.names();
+        long latestSeconds = question.readLong();
+        return answer -> find(asker, names, latestSeconds, answer);
+    }
+
+    private void find(Asker asker, List<byte[]> names, long latestSeconds, Messages.Out answer)
+            throws FsException, IOException {
+        AskedPath path = new AskedPath(asker, names);
+        boolean[] seen = {false};
+        byte[] found = first(0, (catalog, states) -> {
+            CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
+                    .last(
+                            states.stream()
+                                    .filter(s -> s.unixSeconds() <= latestSeconds)
+                                    .toList(),
+                            (ino, inode) -> {
+                                seen[0] |= !OpenState.isDevice(inode);
+                                return !OpenState.isDevice(inode) && ContentsChoice.exact(stores, ino, inode) != null;
+                            });
+            return state == null
+                    ? null
+                    : Messages.of(out -> {
+                        out.state(state);
+                        out.files(way(asker, path, Math.max(1, names.size()), catalog.lookup(state)));
+                    });
+        });
+        if (found == null) {
+            throw seen[0]
+                    ? new Refusal(Errno.ENODATA, "the archive has its name, but its contents were not archived yet")
+                    : OpenState.notFound();
+        }
+        answer.write(found);
+    }
+
+    /** The last so many files on a path that a state has. */
+    private static List<EarlierFile> way(Asker asker, AskedPath path, int count, CatalogLookup state)
+            throws FsException, IOException {
+        List<Entry> entries = new ArrayList<>(List.of(CatalogLookup.ROOT));
+        entries.addAll(path.entries(state));
+        AskerRights rights = new AskerRights(asker);
+        List<EarlierFile> files = new ArrayList<>();
+        long bytes = 0;
+        for (Entry entry : entries.subList(entries.size() - count, entries.size())) {
+            // the name of the asker's own directory is in one that they may not see
+            Entry shown = entry.ino() == asker.ino() ? new Entry(0, entry.ino(), entry.type(), new byte[0]) : entry;
+            CatalogInode inode = Objects.requireNonNull(state.inode(entry.ino()));
+            files.add(EarlierFile.of(shown, rights.restorable(entry.ino(), inode), true));
+            bytes += files.getLast().inode().encode().length;
+            if (bytes > Answerer.MAX_ANSWER_BYTES) {
+                throw new Refusal(Errno.E2BIG, "its directories have too many extended attributes");
+            }
+        }
+        return files;
+    }
+
+    private OpenState open(OpenStates.Key key) throws FsException, IOException {
+        OpenState known = open.take(key);
+        if (known != null) {
+            return known;
+        }
+        CatalogLookup lookup = first((catalog, states) -> {
+            for (CatalogState state : states) {
+                if (state.number() == key.state().number()
+                        && state.id() == key.state().id()) {
+                    return catalog.lookup(state);
+                }
+            }
+            return null;
+        });
+        if (lookup == null) {
+            throw new Refusal(Errno.ESTALE, "that state has been pruned meanwhile: repeat the command");
+        }
+        if (!new AskedPath(key.asker(), List.of()).hasPlace(lookup)) {
+            throw OpenState.notFound();
+        }
+        return new OpenState(stores, lookup, key.asker());
+    }
+
+    private Messages.Writing list(Asker asker, Messages.In question) throws FsException, IOException {
+        OpenStates.Key key = new OpenStates.Key(asker, question.state());
+        List<Step> steps = question.steps();
+        long position = question.readLong();
+        return answer -> list(key, steps, position, answer);
+    }
+
+    private void list(OpenStates.Key key, List<Step> steps, long position, Messages.Out answer)
+            throws FsException, IOException {
+        OpenState state = open(key);
+        try {
+            Page page = state.list(steps, position);
+            answer.files(page.files());
+            answer.writeLong(page.next());
+        } finally {
+            open.put(key, state);
+        }
+    }
+
+    private Messages.Writing read(Asker asker, Messages.In question) throws FsException, IOException {
+        OpenStates.Key key = new OpenStates.Key(asker, question.state());
+        List<Step> steps = question.steps();
+        long offset = question.readLong();
+        return answer -> read(key, steps, offset, answer);
+    }
+
+    private void read(OpenStates.Key key, List<Step> steps, long offset, Messages.Out answer)
+            throws FsException, IOException {
+        OpenState state = open(key);
+        try {
+            Piece piece = state.read(steps, offset);
+            answer.writeInt(0);
+            answer.writeLong(piece.offset());
+            answer.bytes(piece.bytes());
+        } catch (ColdObjectException e) {
+            answer.writeInt(e.name().hashCode() | 1);
+        } finally {
+            open.put(key, state);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package org.scoutfs.archive.past;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.ask.Answerer.Refusal;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.past.EarlierFile.Step;
+import org.scoutfs.archive.past.HistoryQuestions.Page;
+import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.restore.ContentsChoice;
+import org.scoutfs.archive.restore.ContentsChoice.Choice;
+import org.scoutfs.archive.restore.StoredBytes;
+import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Modes;
+import org.scoutfs.ioctl.Asker;
+
+/**
+ * A state in which the asker's directory had its present place, with what is worth keeping from one question to the
+ * next: blocks of the catalog, and the object that is being read. One thread at a time.
+ */
+final class OpenState implements AutoCloseable {
+    /** A page ends after so many entries, shown or not, or with so many bytes. */
+    private static final int PAGE_ENTRIES = 1000;
+
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** Of a file whose contents come with its name. */
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final StoreSet stores;
+    private final CatalogLookup lookup;
+    private final long top;
+    private final AskerRights rights;
+
+    private @Nullable StoredBytes reading;
+    private long readingIno;
+
+    private record Reached(long ino, CatalogInode inode) {}
+
+    OpenState(StoreSet stores, CatalogLookup lookup, Asker asker) {
+        this.stores = stores;
+        this.lookup = lookup;
+        this.top = asker.ino();
+        this.rights = new AskerRights(asker);
+    }
+
+    /** The one failure for all that does not exist, and all that is not shown. */
+    static Refusal notFound() {
+        return new Refusal(Errno.ENOENT, "the archive has no file of yours with this name");
+    }
+
+    private static List<byte[]> names(List<Step> steps) {
+        return steps.stream().map(Step::name).toList();
+    }
+
+    private Reached reach(List<Step> steps) throws FsException, IOException {
+        List<byte[]> names = names(steps);
+        Reached at = reached(top);
+        for (int i = 0; i < steps.size(); i++) {
+            Entry entry = rights.maySearch(at.inode)
+                    ? lookup.cursor(at.ino, steps.get(i).position()).next()
+                    : null;
+            if (entry == null
+                    || entry.pos() != steps.get(i).position()
+                    || !Arrays.equals(entry.name(), names.get(i))
+                    || rights.isCovered(at.ino, names.subList(0, i), entry)) {
+                throw notFound();
+            }
+            at = reached(entry.ino());
+        }
+        return at;
+    }
+
+    private Reached reached(long ino) throws FsException, IOException {
+        CatalogInode inode = lookup.inode(ino);
+        if (inode == null) {
+            throw notFound();
+        }
+        return new Reached(ino, inode);
+    }
+
+    static boolean isDevice(CatalogInode inode) {
+        int type = inode.item().mode() & Modes.S_IFMT;
+        return type == Modes.S_IFBLK || type == Modes.S_IFCHR;
+    }
+
+    Page list(List<Step> steps, long position) throws FsException, IOException {
+        Reached directory = reach(steps);
+        if (!rights.mayList(directory.inode)) {
+            throw rights.owns(directory.inode)
+                    ? new Refusal(Errno.EACCES, "its mode did not let you list it at that time")
+                    : notFound();
+        }
+        List<byte[]> way = names(steps);
+        List<EarlierFile> files = new ArrayList<>();
+        Map<Long, List<Copy>> small = new LinkedHashMap<>();
+        CatalogLookup.Cursor cursor = lookup.cursor(directory.ino, position);
+        Entry entry = cursor.next();
+        long bytes = 0;
+        for (int n = 0; entry != null && n < PAGE_ENTRIES && bytes < PAGE_BYTES; n++, entry = cursor.next()) {
+            CatalogInode inode = lookup.inode(entry.ino());
+            if (inode == null
+                    || isDevice(inode)
+                    || !rights.owns(inode) && !rights.mayList(inode)
+                    || rights.isCovered(directory.ino, way, entry)) {
+                continue;
+            }
+            Choice exact = ContentsChoice.exact(stores, entry.ino(), inode);
+            if (exact != null && !exact.copies().isEmpty() && inode.item().size() <= SMALL_BYTES) {
+                small.put(
+                        entry.ino(),
+                        exact.copies().stream()
+                                .map(copy ->
+                                        new Copy(copy.store(), copy.record().place()))
+                                .toList());
+                bytes += inode.item().size();
+            }
+            files.add(EarlierFile.of(entry, rights.restorable(entry.ino(), inode), exact != null));
+            bytes += files.getLast().inode().encode().length + entry.name().length;
+        }
+        addContents(stores.readSmall(small), files);
+        return new Page(files, entry == null ? -1 : entry.pos());
+    }
+
+    /** What is cold, damaged or in a store that is down is left to {@link #read}. */
+    private static void addContents(Map<Long, SmallObjects.Contents> read, List<EarlierFile> files) {
+        files.replaceAll(file -> {
+            SmallObjects.Contents contents = read.get(file.ino());
+            return contents != null
+                            && contents.bytes().length == file.inode().item().size()
+                    ? file.withContents(contents.bytes())
+                    : file;
+        });
+    }
+
+    /** @throws ColdObjectException after it has ordered the restore */
+    Piece read(List<Step> steps, long offset) throws FsException, IOException {
+        Reached file = reach(steps);
+        Choice exact = ContentsChoice.exact(stores, file.ino, file.inode);
+        if (!rights.owns(file.inode) || exact == null || exact.copies().isEmpty() || offset < 0) {
+            throw notFound();
+        }
+        if (reading == null || readingIno != file.ino) {
+            close();
+            reading = new StoredBytes(stores, exact);
+            readingIno = file.ino;
+        }
+        long size = file.inode.item().size();
+        long start = reading.nextData(offset);
+        byte[] bytes = new byte[(int) Math.min(PIECE_BYTES, size - start)];
+        int count = (int) reading.read(start, MemorySegment.ofArray(bytes));
+        if (start + count == size) {
+            close();
+        }
+        return new Piece(start, Arrays.copyOf(bytes, count));
+    }
+
+    @Override
+    public void close() {
+        try (StoredBytes _ = reading) {
+            reading = null;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package org.scoutfs.archive.past;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.error.FsException;
+
+/** The states of one history by their index, oldest first. Each is opened when it is first needed. One thread. */
+final class StateRow {
+    private final Catalog catalog;
+    private final List<CatalogState> states;
+    private final Map<Integer, CatalogLookup> open = new HashMap<>();
+
+    /** A test of the state with an index. */
+    @FunctionalInterface
+    interface Test {
+        boolean holds(int index) throws FsException, IOException;
+    }
+
+    StateRow(Catalog catalog, List<CatalogState> states) {
+        this.catalog = catalog;
+        this.states = states;
+    }
+
+    int last() {
+        return states.size() - 1;
+    }
+
+    CatalogState state(int index) {
+        return states.get(index);
+    }
+
+    CatalogLookup lookup(int index) throws IOException {
+        CatalogLookup lookup = open.get(index);
+        if (lookup == null) {
+            lookup = open.isEmpty()
+                    ? catalog.lookup(state(index))
+                    : catalog.lookup(state(index), open.values().iterator().next());
+            open.put(index, lookup);
+        }
+        return lookup;
+    }
+
+    /** Returns how many states were opened. Each has cost a request to the store. */
+    int opened() {
+        return open.size();
+    }
+
+    /**
+     * Returns the first index of a range at which a test holds, or the index after the range.
+     *
+     * @param test holds for all later states once it holds for one
+     */
+    static int firstWhere(int first, int last, Test test) throws FsException, IOException {
+        // Most directories and files never change, so the two ends mostly decide.
+        if (first > last || !test.holds(last)) {
+            return last + 1;
+        }
+        if (test.holds(first)) {
+            return first;
+        }
+        int failing = first;
+        int holding = last;
+        while (holding - failing > 1) {
+            int middle = (failing + holding) >>> 1;
+            if (test.holds(middle)) {
+                holding = middle;
+            } else {
+                failing = middle;
+            }
+        }
+        return holding;
+    }
+}

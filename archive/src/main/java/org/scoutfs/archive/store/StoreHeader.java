@@ -1,0 +1,145 @@
+package org.scoutfs.archive.store;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.cli.value.PastedText;
+
+/**
+ * What the file {@code store} says, one line. A version that is not known is refused, also by an agent that runs
+ * already: it reads the mark again before anything counts as damaged.
+ *
+ * @param version what objects it may have
+ * @param id random, of the store: records in files name it
+ * @param fsid the volume whose files are in it
+ * @param readers other volumes that may stage files from it, the latest ones last
+ * @param packs whether small files share objects
+ * @param contents where the contents of files are, as after {@code --store}; empty if they are here
+ */
+record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean packs, String contents) {
+    /** Objects with all their contents. */
+    static final int FULL = 1;
+
+    /** Also objects without their holes. */
+    static final int SPARSE = 2;
+
+    /** Small files share objects, and the records of files say where. */
+    static final int PACKED = 3;
+
+    /** As version 3; objects may have {@link MovedObjects moved}, packs are optional, contents may be elsewhere. */
+    static final int CURRENT = 4;
+
+    /** Contents are on cartridges. */
+    static final int TAPE = 5;
+
+    /** As version 4; objects may leave out blocks of zeros within parts. */
+    static final int BLOCKS = 6;
+
+    /** Of drills, mostly forgotten ones. */
+    static final int MAX_READERS = 16;
+
+    static final String NAME = "store";
+
+    private static final Pattern LINE = Pattern.compile(
+            "scoutfs-archive (\\d{1,9}) (?:id=([0-9a-f]{16}) fsid=([0-9a-f]{16}))?(?: readers=([0-9a-f,]+))?"
+                    + "( packs=no)?(?: contents=((?:[\\w.*+-]|%[0-9a-f]{2})++))?.*",
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    StoreHeader {
+        readers = List.copyOf(readers);
+    }
+
+    /** Earlier releases read over what they do not know. */
+    String text() {
+        HexFormat hex = HexFormat.of();
+        return "scoutfs-archive " + version + " id=" + hex.toHexDigits(id) + " fsid=" + hex.toHexDigits(fsid)
+                + (readers.isEmpty()
+                        ? ""
+                        : readers.stream().map(hex::toHexDigits).collect(Collectors.joining(",", " readers=", "")))
+                + (version >= CURRENT && !packs ? " packs=no" : "")
+                + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
+                + "\n";
+    }
+
+    void write(ObjectStorage storage) throws IOException {
+        storage.put(NAME, text().getBytes(US_ASCII));
+    }
+
+    StoreHeader withVersion(int other) {
+        return new StoreHeader(other, id, fsid, readers, packs, contents);
+    }
+
+    StoreHeader withOwner(long owner) {
+        List<Long> others = readers.stream().filter(reader -> reader != owner).toList();
+        return new StoreHeader(version, id, owner, others, packs, contents);
+    }
+
+    StoreHeader withReader(long reader) {
+        List<Long> all = new ArrayList<>(readers);
+        all.remove(reader);
+        all.add(reader);
+        return new StoreHeader(
+                version, id, fsid, all.subList(Math.max(0, all.size() - MAX_READERS), all.size()), packs, contents);
+    }
+
+    /** An empty object among the contents, by which their place is recognised without reading anything. */
+    String contentsMark() {
+        return LargeName.PREFIX + "store-" + HexFormat.of().toHexDigits(id);
+    }
+
+    static StoreHeader read(ObjectStorage storage) throws IOException {
+        String text;
+        try {
+            text = PastedText.strip(PastedText.decode(storage.get(NAME)));
+        } catch (NoSuchFileException e) {
+            throw new IOException(
+                    storage.location()
+                            + " is no archive store, or the store is not mounted there: it has no file 'store'"
+                            + " (mount it; 'scoutfs archive store add' makes a new one)",
+                    e);
+        } catch (AccessDeniedException e) {
+            throw StoreAccess.refused(storage.location(), e);
+        } catch (ObjectException e) {
+            // without its mark the whole store is down
+            throw new IOException(storage.location() + ": " + e.getMessage(), e);
+        }
+        return parse(text, storage.location() + "/" + NAME);
+    }
+
+    static StoreHeader parse(String text, String where) throws IOException {
+        Matcher m = LINE.matcher(text);
+        boolean known = m.matches() && Integer.parseInt(m.group(1)) <= BLOCKS;
+        if (!known || m.group(2) == null) {
+            throw new IOException(where
+                    + " is not the mark of a store that this version knows"
+                    + (m.matches() && !known ? ": it is of version " + m.group(1) + ", use a newer scoutfs" : ""));
+        }
+        int version = Integer.parseInt(m.group(1));
+        return new StoreHeader(
+                version,
+                Long.parseUnsignedLong(m.group(2), 16),
+                Long.parseUnsignedLong(m.group(3), 16),
+                m.group(4) == null
+                        ? List.of()
+                        : Arrays.stream(m.group(4).split(",", -1))
+                                .filter(word -> word.length() == 16)
+                                .map(HexFormat::fromHexDigitsToLong)
+                                .toList(),
+                version >= PACKED && m.group(5) == null,
+                m.group(6) == null ? "" : URLDecoder.decode(m.group(6), UTF_8));
+    }
+}

@@ -1,0 +1,150 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
+import org.scoutfs.archive.tape.drives.CartridgeScan;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.ShownText;
+import org.scoutfs.tape.cartridge.Label;
+
+/**
+ * {@code scoutfs tape verify}: reads whole cartridges, and brings the store's control data in line. Its arguments are
+ * barcodes, {@link #ALL}, or {@link #OLDER_THAN} and seconds. Each drive reads one.
+ */
+public final class CartridgeCheck {
+    public static final String KIND = "verify";
+    public static final String ALL = "--all";
+    public static final String OLDER_THAN = "--older-than";
+
+    private final JobContext job;
+    private final ArchiveStore store;
+    private final TapeData data;
+
+    private CartridgeCheck(JobContext job) {
+        this.job = job;
+        this.store = job.store();
+        this.data = TapeStores.data(store);
+    }
+
+    public static void run(JobContext job) throws FsException, IOException {
+        CartridgeCheck check = new CartridgeCheck(job);
+        List<String> arguments = job.arguments();
+        List<String> barcodes = arguments.equals(List.of(ALL))
+                ? check.due(0)
+                : arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
+                        ? check.due(Long.parseLong(arguments.getLast()))
+                        : Barcodes.resolve(job, arguments);
+        if (barcodes.isEmpty()) {
+            job.print("no cartridge is due");
+        }
+        Cartridges.forEach(job, job.drives(), barcodes, "verify", check::verify);
+        Staging staging = job.staging();
+        if (staging != null && job.problems() > 0) {
+            // A cartridge also has copies of files that were removed or changed since.
+            DamagedCopies.removeObsolete(staging.volume(), job.store());
+        }
+    }
+
+    /** Those with damaged records, and those with archives that were not verified for so long. */
+    private List<String> due(long ageSeconds) throws IOException {
+        store.checkPresent();
+        data.forget();
+        long since =
+                ageSeconds == 0 ? Long.MAX_VALUE : job.host().clock().wallTime().seconds() - ageSeconds;
+        List<CartridgeRecord> unread = UnreadCartridges.since(data, Math.max(1, since));
+        List<String> barcodes = new ArrayList<>(data.cartridges().damaged());
+        unread.forEach(record -> barcodes.add(record.barcode()));
+        return barcodes;
+    }
+
+    private void verify(String barcode) throws IOException {
+        // what is in memory may be gone from the warm place
+        data.forget();
+        CartridgeRecord before = data.cartridges().get(barcode);
+        before = before == null ? recordAnew(barcode) : before;
+        if (before.state() == State.LOST) {
+            throw new IOException("it was given up as lost; if it is back, run 'scoutfs tape lose --undo'");
+        }
+        if (before.state() == State.UNSEEN) {
+            throw new IOException("it was not read since the warm place was lost: run 'scoutfs tape rebuild' first");
+        }
+        try (CartridgeTurns turns = Cartridges.turns(job, before.label())) {
+            before = Cartridges.adoptLaterLabel(job, turns, true) ? Cartridges.record(job, barcode) : before;
+        }
+        Label label = before.label();
+        long began = job.host().clock().wallTime().seconds();
+        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+            turns.mount();
+            int expected = data.lastArchive(Cartridges.record(job, label));
+            CartridgeScan scan = Cartridges.scan(job, turns, label.place(), job::problem);
+            scan.run();
+            if (scan.end() <= expected && !scan.hasProblems()) {
+                scan.damaged("it ends before tape file " + scan.end() + ", and should have " + expected);
+            }
+            long files = scan.hasProblems() ? nameDamagedFiles(turns, scan) : 0;
+            int errors = before.errors();
+            // a recall may have failed between two turns
+            data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
+            TapeDamage.removeHealed(job);
+            job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
+                    + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")
+                    + (scan.hasProblems()
+                            ? "damaged files " + files + "; it is suspect: run 'scoutfs tape repack'"
+                            : "all is sound"));
+        }
+    }
+
+    /** Closed for writing: it may have been, for a reason that went with its record. */
+    private CartridgeRecord recordAnew(String barcode) throws IOException {
+        Label label = CartridgeTurns.labelOf(job.library(), barcode, job::isStopped);
+        if (!label.store().equals(data.store())) {
+            throw new IOException("it is " + ShownText.of(label.barcode()) + " of store " + ShownText.of(label.store())
+                    + ", not of " + data.store());
+        }
+        if (!label.barcode().equals(barcode)) {
+            throw new IOException("its label says " + label.barcode() + "; give it that barcode");
+        }
+        CartridgeRecord record = CartridgeRecord.of(label).atLeast(State.FULL);
+        data.cartridges().put(record);
+        job.print(barcode + ": its record is made anew; it takes no archives until 'scoutfs tape open'");
+        return record;
+    }
+
+    private long nameDamagedFiles(CartridgeTurns turns, CartridgeScan scan) throws IOException {
+        MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
+        FileNames names = new FileNames(job);
+        NeededMembers members = new NeededMembers(job, turns.label(), _ -> true);
+        members.forEach(number -> !scan.isSound(number), (piece, copy) -> {
+            try {
+                // A file is not affected if a repack has copied it.
+                if (copy == null) {
+                    turns.check(piece, buffer);
+                }
+            } catch (DamagedObjectException e) {
+                names.add(piece, "is damaged");
+                TapeDamage.note(store, piece, e);
+            }
+            return true;
+        });
+        for (int number : members.unknown()) {
+            job.problem("cartridge " + turns.label().barcode() + ": which files tape file " + number
+                    + " has is unknown, since the store lacks its index too");
+        }
+        return names.count();
+    }
+}

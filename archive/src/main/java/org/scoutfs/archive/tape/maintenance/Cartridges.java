@@ -1,0 +1,103 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.drives.CartridgeReader;
+import org.scoutfs.archive.tape.drives.CartridgeScan;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.drives.DriveWork;
+import org.scoutfs.archive.tape.jobs.BadArgumentException;
+import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.rebuild.UnseenCartridge;
+import org.scoutfs.error.Counted;
+import org.scoutfs.tape.cartridge.Cartridge;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.TarLocation;
+import org.scoutfs.tape.library.Mount;
+
+/** How the jobs of this package get at the cartridges of their store. */
+final class Cartridges {
+    private Cartridges() {}
+
+    /** One that fails is a problem of the job, and does not keep the others from their turns. */
+    static void forEach(JobContext job, int together, List<String> barcodes, String what, DriveWork.Step step)
+            throws IOException {
+        DriveWork.forEach(job.host(), together, barcodes, barcode -> {
+            job.requireGoingOn();
+            job.progress(barcode + ": beginning to " + what);
+            try {
+                Barcodes.requireKnown(job, barcode);
+                step.run(barcode);
+            } catch (IOException e) {
+                job.requireGoingOn();
+                job.store().checkPresent();
+                job.problem("cannot " + what + " " + barcode, e);
+            }
+        });
+    }
+
+    static CartridgeRecord record(JobContext job, String barcode) throws IOException {
+        CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(barcode);
+        if (record == null) {
+            throw new BadArgumentException("the store has no sound record of the cartridge " + barcode
+                    + "; if it is one of its own, 'scoutfs tape verify' makes that anew");
+        }
+        return record;
+    }
+
+    /** As it is now. */
+    static CartridgeRecord record(JobContext job, Label label) throws IOException {
+        CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(label.barcode());
+        if (record == null || !record.label().equals(label)) {
+            throw new IOException("the cartridge " + label.barcode() + " was labelled anew or retired meanwhile");
+        }
+        return record;
+    }
+
+    /**
+     * If the cartridge of a record has a later label, the warm place has gone back in time. This then records that
+     * label and its archives.
+     *
+     * @param evenIfEmpty an empty one may instead be that of a repack that was killed
+     * @return whether it has replaced the record
+     */
+    static boolean adoptLaterLabel(JobContext job, CartridgeTurns known, boolean evenIfEmpty) throws IOException {
+        Label old = known.label();
+        Mount mount = known.mount();
+        Cartridge found;
+        try {
+            found = Cartridge.open(mount.drive(), old.store());
+            if (!Relabelling.isSuccessor(found.label(), old) || !evenIfEmpty && found.isEmpty()) {
+                return false;
+            }
+        } catch (IOException e) {
+            if (!CartridgeReader.isDamage(e)) {
+                mount.failed(e);
+                throw e;
+            }
+            // The scan meets it again, and finds out whose fault it is.
+            return false;
+        }
+        known.close();
+        try (CartridgeTurns turns = turns(job, found.label())) {
+            CartridgeRecord read = UnseenCartridge.scan(TapeStores.data(job.store()), turns, true, job::progress);
+            job.print(old.barcode() + ": it was labelled anew, and its "
+                    + Counted.of(read.last().fileNumber(), "archive is", "archives are")
+                    + " now recorded. The warm place has gone back in time: run 'scoutfs tape rebuild --all'");
+        }
+        return true;
+    }
+
+    static CartridgeScan scan(JobContext job, CartridgeTurns turns, TarLocation after, Consumer<String> report) {
+        return new CartridgeScan(turns, after, report, job::progress);
+    }
+
+    static CartridgeTurns turns(JobContext job, Label label) throws IOException {
+        return new CartridgeTurns(
+                TapeStores.data(job.store()), job.library(), label, job.host().clock(), job::isStopped);
+    }
+}

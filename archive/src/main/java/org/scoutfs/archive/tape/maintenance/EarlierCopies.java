@@ -1,0 +1,75 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/** Finds in the catalogs where the other stores have versions that no file of the volume has any more. One thread. */
+final class EarlierCopies {
+    /** So many versions are searched for in one repack, which bounds the memory. The next one goes on. */
+    private static final int MAX_VERSIONS = 500_000;
+
+    private final StoreSet stores;
+    private final ArchiveStore own;
+    private final Set<Version> wanted = new HashSet<>();
+    private final Map<Version, Set<Copy>> found = new HashMap<>();
+
+    private record Version(long ino, long number, long size) {}
+
+    EarlierCopies(StoreSet stores, ArchiveStore own) {
+        this.stores = stores;
+        this.own = own;
+    }
+
+    /** Returns none, and notes it for the next search, if it was not searched for yet. */
+    List<Copy> of(SourceFile file) {
+        Version version = new Version(file.inode(), file.dataVersion(), file.sizeBytes());
+        if (!found.containsKey(version) && found.size() + wanted.size() < MAX_VERSIONS) {
+            wanted.add(version);
+        }
+        return List.copyOf(found.getOrDefault(version, Set.of()));
+    }
+
+    /** Reads the catalogs for all that was noted. Returns whether it has found any copy. */
+    boolean search() throws IOException {
+        if (wanted.isEmpty() || stores.all().size() == 1) {
+            return false;
+        }
+        wanted.forEach(version -> found.put(version, new LinkedHashSet<>()));
+        for (ArchiveStore store :
+                stores.all().stream().filter(store -> !stores.isDown(store)).toList()) {
+            try {
+                new Catalog(store.storage(), stores.clock())
+                        .forEachInode((_, ino, inode) ->
+                                ArchiveRecord.all(ino, inode).keySet().forEach(this::add));
+            } catch (FsException e) {
+                throw new IOException("the catalog of " + store.location() + " cannot be read: " + Failures.line(e), e);
+            }
+        }
+        boolean any = wanted.stream()
+                .anyMatch(version -> !found.getOrDefault(version, Set.of()).isEmpty());
+        wanted.clear();
+        return any;
+    }
+
+    private void add(ArchiveRecord record) {
+        Set<Copy> copies = found.get(new Version(record.object().ino(), record.version(), record.size()));
+        for (ArchiveStore store : stores.all()) {
+            if (copies != null && store.id() == record.store() && store.id() != own.id()) {
+                copies.add(new Copy(store, record.place()));
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/** Reports the files of members, by the paths that they had when they were written. One thread. */
+final class FileNames {
+    private final JobContext job;
+    private @Nullable SourceFile last;
+    private long count;
+
+    FileNames(JobContext job) {
+        this.job = job;
+    }
+
+    /** Pieces of one file that follow each other get one line. */
+    void add(TapePiece piece, String what) {
+        SourceFile file = piece.member().file();
+        if (!file.equals(last)) {
+            last = file;
+            count++;
+            job.problem("cartridge " + piece.address().barcode() + ": " + file.path() + " (inode "
+                    + Long.toUnsignedString(file.inode()) + ", version " + Long.toUnsignedString(file.dataVersion())
+                    + ") " + what);
+        }
+    }
+
+    long count() {
+        return count;
+    }
+}

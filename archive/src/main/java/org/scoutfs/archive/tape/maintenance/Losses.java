@@ -1,0 +1,43 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
+
+/** {@code scoutfs tape lose}. Its arguments are barcodes. It moves no cartridge. */
+public final class Losses {
+    public static final String LOSE = "lose";
+    public static final String UNDO = "undo-lose";
+
+    private Losses() {}
+
+    /** From now on the copies on a cartridge count as damaged. */
+    public static void lose(JobContext job) throws IOException {
+        Cartridges.forEach(job, 1, Barcodes.resolve(job, job.arguments()), "give up", barcode -> lose(job, barcode));
+    }
+
+    public static void undo(JobContext job) throws IOException {
+        Cartridges.forEach(job, 1, Barcodes.resolve(job, job.arguments()), "take back", barcode -> undo(job, barcode));
+    }
+
+    private static void lose(JobContext job, String barcode) throws IOException {
+        TapeStores.data(job.store())
+                .cartridges()
+                .change(Cartridges.record(job, barcode).label(), record -> record.atLeast(State.LOST));
+        job.print(
+                barcode + " is lost; 'scoutfs tape repack' makes its copies anew from the other stores and the volume");
+    }
+
+    /** Nothing is known of what has happened to it meanwhile, so it is suspect. */
+    private static void undo(JobContext job, String barcode) throws IOException {
+        CartridgeRecord before = Cartridges.record(job, barcode);
+        TapeStores.data(job.store()).cartridges().change(before.label(), CartridgeRecord::found);
+        job.print(barcode
+                + (before.state() == State.LOST
+                        ? " can be read again, and is suspect until 'scoutfs tape verify' has read it"
+                        : " is not lost"));
+    }
+}

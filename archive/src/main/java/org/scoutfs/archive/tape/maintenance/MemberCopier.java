@@ -1,0 +1,234 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.tape.cartridges.TapePiece;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.drives.CartridgeWriter;
+import org.scoutfs.archive.tape.drives.NoCartridgeException;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.OnTapeException;
+import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.library.AbsentException;
+
+/** Gives the needed members of one cartridge copies on others. What it cannot read stays without one. One thread. */
+final class MemberCopier {
+    /** In a row, with no archive confirmed in between. Enough to pass a bad cartridge and try the next. */
+    private static final int MAX_FAILURES = 6;
+
+    /** After so many the cartridge is not read any further. */
+    private static final int MAX_DAMAGED = 100_000;
+
+    private static final int MAX_AWAITED = 100_000;
+    private static final long STOP_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_POLL_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The slowest restores from cold storage take two days. */
+    private static final long TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(3);
+
+    private final JobContext job;
+    private final Label label;
+    private final NeededMembers members;
+    private final Predicate<String> destinations;
+    private final MemorySegment buffer = Arena.ofAuto().allocate(ArchiveStore.PART_BYTES, VolumeFile.BLOCK);
+    private final Set<Address> damaged = new HashSet<>();
+
+    /** Files that this pass waits for, and those that the agent could not stage. */
+    private final Set<Long> awaited = new HashSet<>();
+
+    private final Set<Long> givenUp = new HashSet<>();
+    private long confirmed;
+    private long bytes;
+
+    /** Copies one member, if it can. */
+    @FunctionalInterface
+    private interface Step {
+        /** @return whether to go on */
+        boolean copy(TapePiece piece, CartridgeWriter writer) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Writing {
+        void to(CartridgeWriter writer) throws IOException;
+    }
+
+    MemberCopier(JobContext job, Label label, NeededMembers members, Predicate<String> destinations) {
+        this.job = job;
+        this.label = label;
+        this.members = members;
+        this.destinations = destinations;
+    }
+
+    /** Of the members that were confirmed. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** With two drives, in the order of the tape. */
+    void fromCartridge() throws IOException {
+        try (CartridgeTurns source = Cartridges.turns(job, label)) {
+            pass(source, (piece, writer) -> {
+                if (!damaged.contains(piece.address())) {
+                    // loads both
+                    writer.cartridge();
+                    IOException why = PieceContents.copy(
+                            piece, (part, to) -> source.reader().read(piece, part, to), buffer, writer);
+                    if (why instanceof DamagedObjectException) {
+                        damaged.add(piece.address());
+                    } else if (why != null) {
+                        throw why;
+                    }
+                }
+                return damaged.size() < MAX_DAMAGED;
+            });
+        }
+    }
+
+    /** From the volume and the other stores. It has no drive while it waits: recalls may need that. */
+    void fromElsewhere(Staging staging) throws IOException {
+        HostClock clock = job.host().clock();
+        long since = clock.nanoTime();
+        EarlierCopies earlier = new EarlierCopies(staging.stores(), job.store());
+        for (long pause = FIRST_POLL_NANOS; ; pause = Math.min(MAX_POLL_NANOS, 2 * pause)) {
+            long before = confirmed;
+            awaited.clear();
+            pass(null, (piece, writer) -> {
+                fromElsewhere(staging, earlier, piece, writer);
+                return awaited.size() < MAX_AWAITED;
+            });
+            since = confirmed > before ? clock.nanoTime() : since;
+            if (earlier.search()) {
+                continue;
+            }
+            if (awaited.isEmpty()) {
+                return;
+            }
+            String files = Counted.of(awaited.size(), "file") + " from other tapes or cold storage";
+            if (clock.nanoTime() - since >= TIMEOUT_NANOS) {
+                throw new IOException(files + " did not come: see 'scoutfs status', and repeat this");
+            }
+            job.progress(label.barcode() + ": waiting for " + files);
+            pause(pause);
+        }
+    }
+
+    private void fromElsewhere(Staging staging, EarlierCopies earlier, TapePiece piece, CartridgeWriter writer)
+            throws IOException {
+        long ino = piece.member().file().inode();
+        IOException why;
+        try (OtherCopies others = new OtherCopies(staging, job.store(), piece.member(), earlier)) {
+            why = PieceContents.copy(piece, others, buffer, writer);
+        }
+        if (why instanceof OnTapeException) {
+            if (!givenUp.contains(ino) && !awaited.contains(ino)) {
+                (request(staging, ino) ? awaited : givenUp).add(ino);
+            }
+        } else if (why instanceof ColdObjectException) {
+            awaited.add(ino);
+        } else if (why != null && !(why instanceof ObjectException)) {
+            throw why;
+        }
+    }
+
+    private static boolean request(Staging staging, long ino) throws IOException {
+        try {
+            staging.requestLoad(ino);
+            return true;
+        } catch (DamagedObjectException | FsException e) {
+            return false;
+        }
+    }
+
+    /** Gives a destination the catalog with all its states. @return the archives that it has written */
+    List<Address> catalog() throws IOException {
+        List<Address> written = new ArrayList<>();
+        write(null, (to, archive) -> written.add(Address.of(to, archive.place(), 0)), writer -> {
+            written.clear();
+            new CatalogOnTape(job.store(), job.host()).writeAllStates(writer, job::isStopped);
+        });
+        if (written.isEmpty()) {
+            throw new IOException("it has a copy of the catalog, and the warm place has none: let the agent write one");
+        }
+        return written;
+    }
+
+    /** Goes through the members that lack a copy. */
+    private void pass(@Nullable CartridgeTurns source, Step step) throws IOException {
+        write(
+                source,
+                this::confirmed,
+                writer -> members.forEach(
+                        (piece, copy) -> !job.isStopped() && (copy != null || step.copy(piece, writer))));
+    }
+
+    /** After a failure of a drive or a destination it begins again. */
+    private void write(@Nullable CartridgeTurns source, CartridgeWriter.Listener listener, Writing writing)
+            throws IOException {
+        for (int failures = 0; ; ) {
+            long before = confirmed;
+            try (source;
+                    CartridgeWriter writer = new CartridgeWriter(
+                                    job.store(), job.libraries(), job.host(), job::isStopped, listener)
+                            .copyingTo(destinations, source)) {
+                writing.to(writer);
+                writer.confirm();
+                job.requireGoingOn();
+                return;
+            } catch (NoCartridgeException | AbsentException | InterruptedIOException e) {
+                throw e;
+            } catch (IOException e) {
+                failures = confirmed > before ? 1 : failures + 1;
+                if (failures == MAX_FAILURES) {
+                    throw e;
+                }
+                job.print(label.barcode() + ": copying failed, will try again: " + Reason.of(e));
+            }
+            pause(FIRST_POLL_NANOS);
+        }
+    }
+
+    private void pause(long nanos) throws InterruptedIOException {
+        try {
+            for (long left = nanos; left > 0; left -= STOP_POLL_NANOS) {
+                job.requireGoingOn();
+                job.host().clock().sleep(STOP_POLL_NANOS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    private void confirmed(Label to, TarFile archive) {
+        for (Member member : archive.members()) {
+            confirmed += member.isVoid() ? 0 : 1;
+            bytes += member.storedBytes();
+        }
+        job.progress(label.barcode() + ": copied " + ByteSizes.humanSpaced(bytes) + ", now to " + to.barcode());
+    }
+}

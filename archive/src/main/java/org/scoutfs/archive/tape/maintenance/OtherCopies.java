@@ -1,0 +1,169 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.stores.CopyAccess;
+import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.tape.layout.OnTapeException;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.Timespec;
+import org.scoutfs.tape.cartridge.Member;
+import org.scoutfs.tape.cartridge.SourceFile;
+
+/**
+ * Finds the parts of one member without its cartridge: in the file if that is online, else in the other stores, by the
+ * records of the file or of the catalogs. Only the member's sums decide whether bytes are the right ones. One thread.
+ */
+final class OtherCopies implements PieceContents.Parts, AutoCloseable {
+    private static final String NO_COPY = "no other store has a sound copy";
+
+    private final Staging staging;
+    private final ArchiveStore store;
+    private final Member member;
+    private final long ino;
+    private final EarlierCopies earlier;
+    private @Nullable CopyReader elsewhere;
+    private @Nullable CopyReader former;
+    private @Nullable VolumeFile file;
+
+    OtherCopies(Staging staging, ArchiveStore store, Member member, EarlierCopies earlier) {
+        this.earlier = earlier;
+        this.staging = staging;
+        this.store = store;
+        this.member = member;
+        this.ino = member.file().inode();
+    }
+
+    /**
+     * @throws OnTapeException if staging the file would bring the part
+     * @throws ColdObjectException after it has ordered a restore
+     * @throws ObjectException if there is no sound copy
+     */
+    @Override
+    public void read(Member.Part part, MemorySegment to) throws IOException {
+        try {
+            readPresent(part, to);
+        } catch (DamagedObjectException e) {
+            List<Copy> copies = earlier.of(member.file());
+            if (copies.isEmpty()) {
+                throw e;
+            }
+            try {
+                former = former != null ? former : staging.stores().read(copies, CopyAccess.EARLIER);
+                readFrom(former, part, to);
+            } catch (UnloadedException ordered) {
+                // Staging would not bring it.
+                throw new ColdObjectException(ordered.name(), 0, 0);
+            }
+        }
+    }
+
+    private void readFrom(CopyReader source, Member.Part part, MemorySegment to) throws IOException {
+        if (part.number() >= source.endPart()
+                || source.readPart(part.number(), to).byteSize() < member.bytesOf(part)
+                || !matches(part, to)) {
+            throw new DamagedObjectException(NO_COPY);
+        }
+    }
+
+    private void readPresent(Member.Part part, MemorySegment to) throws IOException {
+        try {
+            VolumeFile open = open();
+            long from = part.number() * member.partBytes();
+            long end = from + member.bytesOf(part);
+            long size = open.state().size();
+            boolean offline = size >= end
+                    && !open.offline(from, Math.min(size, VolumeFile.wholeBlocks(end)))
+                            .isEmpty();
+            if (size < end || offline || !isOnline(open, part, to)) {
+                readFromStores(open, part, offline, to);
+            }
+        } catch (FsException e) {
+            if (!staging.volume().isAlive()) {
+                throw new IOException("the volume fails: " + Failures.line(e), e);
+            }
+            throw new DamagedObjectException(Failures.line(e));
+        }
+    }
+
+    private VolumeFile open() throws FsException, IOException {
+        if (file == null) {
+            VolumeIndexes indexes = staging.volume().indexes();
+            // In another history the number may be that of a FIFO, whose opening would wait.
+            if (indexes == null
+                    || indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
+                            .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
+                throw new DamagedObjectException("the file is gone");
+            }
+            file = staging.volume().open(ino, Volume.Access.READ_DEVICE);
+        }
+        return file;
+    }
+
+    private boolean isOnline(VolumeFile open, Member.Part part, MemorySegment to) throws FsException {
+        try {
+            return staging.onlineReads()
+                            .readFully(ino, open, part.number() * member.partBytes(), to, member.bytesOf(part))
+                    && matches(part, to);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EIO) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void readFromStores(VolumeFile open, Member.Part part, boolean offline, MemorySegment to)
+            throws FsException, IOException {
+        try {
+            readFrom(elsewhere(open), part, to);
+        } catch (UnloadedException e) {
+            // Another tape store is reached by staging, which leaves online blocks as they are.
+            throw offline ? e : new DamagedObjectException(NO_COPY);
+        }
+    }
+
+    private CopyReader elsewhere(VolumeFile open) throws FsException, IOException {
+        if (elsewhere == null) {
+            SourceFile source = member.file();
+            OfflineContents contents = new OfflineContents(
+                    source.dataVersion(),
+                    source.sizeBytes(),
+                    new Timespec(source.mtime().seconds(), source.mtime().nanos()));
+            elsewhere = staging.sources().openElsewhere(ino, open, contents, store);
+        }
+        return elsewhere;
+    }
+
+    private boolean matches(Member.Part part, MemorySegment bytes) {
+        return member.matches(part, bytes.asSlice(0, member.bytesOf(part)));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+        }
+        if (elsewhere != null) {
+            elsewhere.close();
+        }
+        if (former != null) {
+            former.close();
+        }
+    }
+}

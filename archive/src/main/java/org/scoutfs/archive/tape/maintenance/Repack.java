@@ -1,0 +1,262 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.drives.CartridgeTurns;
+import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Counted;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.library.Mount;
+
+/**
+ * {@code scoutfs tape repack}: moves what is needed off cartridges, and frees or retires them. Its arguments are their
+ * barcodes, and those below. Each pair of drives empties one.
+ */
+public final class Repack {
+    public static final String KIND = "repack";
+
+    /** Before the barcode of a destination, in which {@code *} stands for any characters. Without it, all are. */
+    public static final String TO = "--to=";
+
+    /** Sound sources are forgotten too, instead of being used again. */
+    public static final String RETIRE = "--retire";
+
+    private static final String LOCK = "repack-lock";
+
+    /** So often a destination may turn out damaged. */
+    private static final int MAX_ROUNDS = 3;
+
+    private final JobContext job;
+    private final ArchiveStore store;
+    private final TapeData data;
+
+    private final List<String> to;
+    private final boolean retire;
+
+    /** By the barcode of a source, the archives with the catalog that replaces its own. */
+    private final Map<String, List<Address>> catalogs = new ConcurrentHashMap<>();
+
+    private Repack(JobContext job, List<String> to, boolean retire) {
+        this.job = job;
+        this.store = job.store();
+        this.data = TapeStores.data(store);
+        this.to = to;
+        this.retire = retire;
+    }
+
+    public static void run(JobContext job) throws IOException {
+        job.requireOwnCartridges();
+        List<String> to = job.arguments().stream()
+                .filter(argument -> argument.startsWith(TO))
+                .map(argument -> argument.substring(TO.length()))
+                .toList();
+        List<String> typed = job.arguments().stream()
+                .filter(argument -> !argument.startsWith(TO) && !argument.equals(RETIRE))
+                .toList();
+        try (ObjectStorage.Held lock = job.store().storage().tryLock(LOCK)) {
+            if (lock == null) {
+                throw new IOException("another repack works on this store: wait until it has ended");
+            }
+            new Repack(job, to, job.arguments().contains(RETIRE)).repack(Barcodes.resolve(job, typed));
+        }
+    }
+
+    private void repack(List<String> sources) throws IOException {
+        String names = to.stream()
+                .map(name -> Pattern.quote(name).replace("*", "\\E.*\\Q"))
+                .collect(Collectors.joining("|"));
+        Predicate<String> allowed = Pattern.compile(to.isEmpty() ? ".*" : names, Pattern.CASE_INSENSITIVE)
+                .asMatchPredicate();
+        Set<String> occupied = ConcurrentHashMap.newKeySet();
+        occupied.addAll(sources);
+        Cartridges.forEach(job, Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
+            // A source that is free takes the copies of the next.
+            if (repack(barcode, allowed.and(other -> !occupied.contains(other)))) {
+                occupied.remove(barcode);
+            }
+        });
+    }
+
+    /** @return whether it is free or retired */
+    private boolean repack(String barcode, Predicate<String> destinations) throws IOException {
+        data.forget();
+        if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
+            return finish(barcode, " is retired");
+        }
+        CartridgeRecord before = Cartridges.record(job, barcode);
+        if (before.state() == State.UNSEEN) {
+            throw new IOException("what it has is not known: run 'scoutfs tape rebuild' first");
+        }
+
+        if (!retire && isFree(before)) {
+            return finish(barcode, " is free");
+        }
+        Label label = before.label();
+        NeededMembers members = new NeededMembers(job, label, destinations);
+        boolean lost = before.state() == State.LOST;
+        boolean copies = !members.areCopied();
+        if (copies || members.hasCatalog()) {
+            requireMeans(copies && !lost, destinations);
+        }
+        if (!lost) {
+            close(label);
+        }
+        MemberCopier copier = new MemberCopier(job, label, members, destinations);
+        ReadBack readBack = new ReadBack(job, label);
+        for (int round = 1; !copy(barcode, copier, members, readBack, lost); round++) {
+            if (round == MAX_ROUNDS) {
+                throw new IOException("its copies were damaged " + round + " times; check the drives");
+            }
+        }
+        String copied = "copied " + ByteSizes.humanSpaced(copier.bytes()) + "; it ";
+        if (!isEmptied(label, members, readBack)) {
+            TapeDamage.removeHealed(job);
+            job.print(barcode + ": " + copied + "is kept");
+            return false;
+        }
+        return finish(barcode, ": " + copied + giveUp(label, members, readBack));
+    }
+
+    /** The copies of its former contents may be on cartridges whose records are just as old. */
+    private void requireKnownLabel(CartridgeTurns turns) throws IOException {
+        if (Cartridges.adoptLaterLabel(job, turns, false)) {
+            throw new IOException(
+                    "it has other contents than the warm place knew; repeat this after 'scoutfs tape rebuild --all'");
+        }
+    }
+
+    /** The warm place may have gone back in time, so the cartridge is asked too. */
+    private boolean isFree(CartridgeRecord record) throws IOException {
+        if (record.state() != State.OPEN || data.lastArchive(record) > 0) {
+            return false;
+        }
+        try (CartridgeTurns turns = Cartridges.turns(job, record.label())) {
+            requireKnownLabel(turns);
+            Cartridges.scan(job, turns, record.last(), job::print).run();
+        }
+        return Cartridges.record(job, record.label()).equals(record);
+    }
+
+    /** Before anything is changed. */
+    private void requireMeans(boolean twoDrives, Predicate<String> destinations) throws IOException {
+        if (twoDrives && job.library().drives() < 2) {
+            throw new IOException("copying from one cartridge to another needs two tape drives in service");
+        }
+        if (data.cartridges().all().stream()
+                .noneMatch(other -> other.state() == State.OPEN && destinations.test(other.barcode()))) {
+            throw new IOException("no other cartridge with room " + (to.isEmpty() ? "is labelled" : "matches --to")
+                    + ": label one with 'scoutfs tape label'");
+        }
+    }
+
+    /** The writer checks the record when it has the cartridge. It may have been killed before it recorded archives. */
+    private void close(Label label) throws IOException {
+        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+            requireKnownLabel(turns);
+            Mount mount = turns.mount();
+            data.cartridges().change(label, record -> record.atLeast(State.FULL));
+            if (!Relabelling.isErased(mount, label)) {
+                Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
+                        .run();
+                // The scan may have gone to another drive, and that may have been the first to read the label.
+                requireKnownLabel(turns);
+            }
+        }
+    }
+
+    /** @return false if copies have to be made again */
+    private boolean copy(String barcode, MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
+            throws IOException {
+        if (!lost) {
+            copier.fromCartridge();
+        }
+        Staging staging = job.staging();
+        if (staging != null) {
+            copier.fromElsewhere(staging);
+        }
+        List<Address> catalog = members.hasCatalog() ? copier.catalog() : List.of();
+        catalogs.put(barcode, catalog);
+        return readBack.run(members, catalog);
+    }
+
+    /** Names what keeps the cartridge from being given up. */
+    private boolean isEmptied(Label label, NeededMembers members, ReadBack readBack) throws IOException {
+        for (Address archive : catalogs.getOrDefault(label.barcode(), List.of())) {
+            CartridgeRecord cartridge = data.cartridgeOf(archive);
+            if (cartridge == null || !cartridge.isTrusted()) {
+                throw new IOException(
+                        "its catalog went to " + archive.barcode() + ", which is suspect now; repeat this");
+            }
+        }
+        FileNames names = new FileNames(job);
+        members.forEach((piece, copy) -> {
+            if (copy == null || !readBack.has(copy)) {
+                names.add(piece, copy == null ? "could not be copied" : "was not read back");
+            }
+            return true;
+        });
+        if (names.count() > 0) {
+            job.problem(label.barcode() + ": " + Counted.of(names.count(), "file")
+                    + " left; what was copied no longer depends on it. "
+                    + (job.staging() == null
+                            ? "Repeat this while the agent runs, which reaches the volume and the other stores"
+                            : "Repeat this when another copy can be read. A file that is replaced or removed"
+                                    + " stops counting with 'scoutfs archive prune'"));
+        }
+        if (!members.unknown().isEmpty()) {
+            job.problem(label.barcode() + ": the store lacks the index of tape file "
+                    + members.unknown().getFirst() + ", which 'scoutfs tape verify' reads from the cartridge");
+        }
+        return names.count() == 0 && members.unknown().isEmpty();
+    }
+
+    private String giveUp(Label label, NeededMembers members, ReadBack readBack) throws IOException {
+        CartridgeRecord record = Cartridges.record(job, label);
+        if (retire || !record.isTrusted() || data.cartridges().isRetired(label)) {
+            data.cartridges().retire(label);
+            if (record.state() == State.LOST) {
+                return "is retired, since it was lost";
+            }
+            return "is retired: take it out with 'scoutfs tape export'"
+                    + (retire
+                            ? ""
+                            : ". It was " + record.state().name().toLowerCase(Locale.ROOT)
+                                    + "; 'scoutfs tape label --force' would use it again");
+        }
+        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+            Mount mount = turns.mount();
+            // While it waited for the drive, a destination may have become suspect.
+            if (!isEmptied(label, members, readBack)) {
+                throw new IOException("its copies have changed meanwhile; repeat this");
+            }
+            data.cartridges().put(CartridgeRecord.of(Relabelling.run(job, mount, label)));
+        }
+        return "is free";
+    }
+
+    /** @param what follows the barcode in the last line */
+    private boolean finish(String barcode, String what) throws IOException {
+        data.removeFormerArchives(barcode);
+        ReadBack.forget(store, barcode);
+        TapeDamage.removeHealed(job);
+        job.print(barcode + what);
+        return true;
+    }
+}

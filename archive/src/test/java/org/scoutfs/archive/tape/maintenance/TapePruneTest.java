@@ -1,0 +1,146 @@
+package org.scoutfs.archive.tape.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.scoutfs.archive.tape.TapeFixture.MIB;
+import static org.scoutfs.archive.tape.maintenance.RepackSite.LIMITS;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.sim.SimulatedDrive;
+import org.scoutfs.tape.sim.Timing;
+import org.scoutfs.vfs.Vfs;
+
+/** What prune notes on a tape store, and what repack makes of it. */
+class TapePruneTest {
+    @TempDir
+    private Path directory;
+
+    private TapeFixture site;
+    private RepackSite jobs;
+    private long kept;
+    private Address removed;
+
+    /** A large file is removed, and a small one stays. */
+    private void run(TapeFixture.Step test) throws Exception {
+        site = new TapeFixture(directory, Timing.NONE, 2);
+        jobs = new RepackSite(site);
+        site.run(() -> {
+            site.addStore("A", 2, 40 * MIB, LIMITS);
+            kept = site.create("kept", 100);
+            long large = site.create("large", 4 * MIB + 7);
+            site.archive();
+            removed = site.origin(large, 0);
+            jobs.remove("large", large);
+            // else a segment of the next state has the file
+            new Catalog(jobs.store().storage(), site.host.clock()).requestRebuild();
+            test.run();
+        });
+    }
+
+    private boolean has(Address origin) throws IOException {
+        return !TapeStores.data(jobs.store()).pieces(origin).isEmpty();
+    }
+
+    @Test
+    void repackLeavesOutWhatNeitherFilesNorStatesNeed() throws Exception {
+        run(() -> {
+            assertThat(jobs.prune(false).objects())
+                    .as("the latest state has it")
+                    .isZero();
+            site.archive();
+            site.release(List.of(kept));
+            long reads = site.library.drive(0).count(SimulatedDrive.READ);
+
+            assertThat(jobs.prune(true).bytes()).isEqualTo(4 * MIB + 7);
+            assertThat(TapeStores.deadCopies(jobs.store()).of(removed.archive()))
+                    .isEmpty();
+            assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 1 objects, 4194311 bytes; kept 1");
+            assertThat(jobs.prune(false).objects()).isZero();
+
+            assertThat(site.library.drive(0).count(SimulatedDrive.READ)).isEqualTo(reads);
+            assertThat(TapeStores.deadCopies(jobs.store()).neededBytes(jobs.record("A0")))
+                    .isEqualTo(100);
+            assertThat(jobs.job("repack", "A0")).contains("copied 100.00 B").endsWith("ok");
+            assertThat(has(removed)).isFalse();
+            assertThat(jobs.names("tape/dead/")).isEmpty();
+            assertThat(jobs.names("tape/pieces/")).hasSize(1);
+
+            // the origin is on no cartridge any more
+            assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 1");
+            jobs.assertStaged(List.of(kept));
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void notesOfAnotherHistoryDoNotCount() throws Exception {
+        run(() -> {
+            site.archive();
+            assertThat(jobs.prune(false).objects()).as("%s", site.lines).isOne();
+            beginHistory();
+
+            assertThat(jobs.job("repack", "A0")).endsWith("ok");
+            assertThat(has(removed)).isTrue();
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void aFileIsArchivedAgainInANewHistoryIfALaterPieceIsGone() throws Exception {
+        run(() -> {
+            site.create("a", 100);
+            long large = site.create("b", 4 * MIB + 7);
+            site.archive();
+            Address before = site.origin(large, 0);
+            jobs.store().storage().delete(List.of("tape/pieces/" + before.archive()));
+            beginHistory();
+
+            assertThat(site.origin(large, 0)).isNotEqualTo(before);
+        });
+    }
+
+    /** As after a return to a snapshot. */
+    private void beginHistory() throws Exception {
+        try (VolumeFile root = site.volume.open(Vfs.ROOT_INO, Volume.Access.READ)) {
+            root.setRecord(
+                    "scoutfs.hide.archive_history."
+                            + TapeStores.data(jobs.store()).store(),
+                    "snapshot");
+        }
+        site.archive();
+    }
+
+    @Test
+    @Tag("slow")
+    void aCopyStaysUntilItsFileHasARecordOfAnother() throws Exception {
+        run(() -> {
+            Address first = site.origin(kept, 0);
+            // as after a kill between the tape and the record
+            site.indexes()
+                    .change(
+                            List.of(AttributeChange.remove(kept, jobs.store().recordName())),
+                            VolumeIndexes.Failed.THROW);
+            jobs.store().storage().delete(jobs.names("catalog/"));
+
+            jobs.prune(false);
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).doesNotContain(first.offset());
+
+            site.write(kept, 0, 10);
+            site.archive();
+            jobs.prune(false);
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).contains(first.offset());
+        });
+    }
+}

@@ -1,0 +1,29 @@
+package org.scoutfs.tape.cartridge;
+
+import java.util.List;
+import org.scoutfs.host.WallTime;
+
+/** One tape file behind the label, as its header and index describe it. Void members are included. */
+public record TarFile(TarLocation place, String writer, WallTime written, List<Member> members) {
+    public TarFile {
+        members = List.copyOf(members);
+    }
+
+    /** For the caller's records: a line with position and length, then the index. */
+    public String text(Label label) {
+        Header header = new Header(place.labelling(), place.fileNumber(), place.id(), writer, written);
+        return "scoutfs-place position=" + place.position() + " blocks=" + place.blocks() + "\n"
+                + new Index(header, members, 0).text(label);
+    }
+
+    /** @throws IllegalArgumentException if the {@link #text} is damaged, or that of another archive */
+    public static TarFile parse(String text, long labelling, int fileNumber) {
+        int end = text.indexOf('\n') + 1;
+        Line first = new Line(text.substring(0, end).strip());
+        Index index = Index.parse(text.substring(end), labelling, fileNumber);
+        Header header = index.header();
+        TarLocation place = new TarLocation(
+                labelling, fileNumber, header.id(), Long.parseLong(first.bytes("position")), first.number("blocks"));
+        return new TarFile(place, header.writer(), header.written(), index.members());
+    }
+}

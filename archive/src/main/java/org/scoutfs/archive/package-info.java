@@ -6,58 +6,61 @@
  * <pre>
  * agent     the sessions and tasks of "archive run"
  * verify    reading copies back, and repairing them
- * retire    giving another store all that one store has
- * copy      from the volume into a store
- * history   the past of a user's own files
- * stage     from the stores into the volume
+ * retire    moving everything that one store has to another store
+ * status    how far archiving is, and what happens next to a file
+ * copy      copying files from the volume into a store
+ * past      the past of a user's own files
+ * stage     writing contents from the stores back into the volume
  * release   freeing the space of archived files
- * status    how far it all is, and what happens next to a file
- * restore   from a state to a volume or to files
+ * movers    letting the agents of other hosts move data
+ * restore   turning a state of the catalog into a volume or into files
  * files     which copies a file has and needs
- * review    keeping the marks of files true
+ * review    keeping the marks of files up to date
  * prune     freeing space in a store
- * rules     which rule a file has
- * stores    the stores of a volume together: settings, health, reading a copy
- * record    what the volume notes of each store
+ * rules     which rule applies to a file
+ * stores    all stores of a volume together: settings, health, reading a copy
+ * record    what the volume notes about each store
  * space     who lacks room on the data device
- * ask       questions of users to the agent
- * report    logs, counts and troubles
- * volume    files by inode number
+ * ask       questions from users to the agent
+ * report    logs, counters and troubles
+ * volume    access to files by inode number
  * catalog   names and attributes at many moments
  * store     the objects and control data of one store
- * storage   directories, and buckets in storage.s3
+ * storage   objects in directories, and in buckets (storage.s3)
  * transfer  how many transfers are in flight, their memory and their rate
+ * threads   the thread pool, which also runs in simulations
  * </pre>
  *
- * <p>A package imports only from those below it. The packages in {@link org.scoutfs.archive.tape} stand above all of
- * them.
+ * <p>A package imports only from those below it in this list. The packages in {@link org.scoutfs.archive.tape} are
+ * above all of them: agent, cartridges, drives, jobs, kind, layout, maintenance, rebuild, recall, status and write.
  *
  * <h2>What is true at any moment</h2>
  *
  * <ol>
  *   <li>Contents are found by the digest in a file's own record, never by number, version, size or time. No object is
  *       replaced by other contents, and no byte is staged or restored whose checksum was not compared.
- *   <li>An object is durable before a record names it. A record is durable before the position is behind its file; a
- *       file behind it without a record is listed in the position.
- *   <li>A position or a state counts only for a volume that has the store's token. Any other begins a new history, and
- *       the states before stay. States are ordered by number, not by time.
+ *   <li>An object is durable before a record names it. A record is durable before the store's position in the index of
+ *       changes has passed its file. A passed file without a record is listed in the position for a retry.
+ *   <li>A position or a state counts only for a volume that has the store's token. Any other volume begins a new
+ *       history, and the earlier states stay. States are ordered by number, not by time.
  *   <li>A file is released only at the version of its records, after each copy was found durable, sound and equal to
- *       it. For a copy in a bucket, staging within the last hour counts as finding it sound, and by a setting so does
- *       the server's checksum. What an offline block holds does not change until it is staged.
+ *       it. A copy in a bucket also counts as sound if it was staged within the last hour or, if a setting allows it,
+ *       by the server's checksum. What an offline block holds does not change until it is staged.
  *   <li>A copy counts only if its store is active or retiring, and it is not known to be damaged. A file needs a copy
  *       in each store of its rule, also in one that cannot be opened now.
  *   <li>Prune removes nothing that a file or a kept state names, except that a full store may give up the copies of
  *       removed files when no past is to be kept. It moves contents, and changes no record.
  *   <li>Only contents are ever cold, and only staging, verifying, restoring and copying between stores order their
  *       restore.
- *   <li>An {@code FsException} of a mount that lives is one file's failure, an {@code ObjectException} one object's:
- *       cold, damaged, unreadable or rejected. It is counted and named, and the others go on. Any other
- *       {@code IOException} means that the store is down: nothing counts as missing, and programs go on waiting.
+ *   <li>An {@code FsException} from a working mount is the failure of one file. An {@code ObjectException} is the
+ *       failure of one object: cold, damaged, unreadable or rejected. It is counted and reported, and work continues.
+ *       Any other {@code IOException} means that the store is down: nothing counts as missing, and programs keep
+ *       waiting.
  *   <li>A store that hangs holds up only the files that need it.
- *   <li>Staging leaves a reserve of the data device to writers. If these wait for space, they leave one to recalls
- *       instead. No demand for space overrides a pin, a rule or the check of a copy.
- *   <li>A file that a store lacks because of a rule has a mark that says so, before the position is behind it. An entry
- *       of an index is a candidate: nothing is released or staged by it before the file's attributes confirm it.
+ *   <li>Staging leaves a reserve of the data device to writers. If writers are waiting for space, they leave a reserve
+ *       to recalls instead. No demand for space overrides a pin, a rule or the check of a copy.
+ *   <li>A file that a store lacks because of a rule has a mark that says so, before the position passes it. An entry of
+ *       an index is only a candidate: nothing is released or staged by it before the file's attributes confirm it.
  * </ol>
  */
 @NullMarked

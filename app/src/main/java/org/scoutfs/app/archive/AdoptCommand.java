@@ -21,17 +21,17 @@ import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code scoutfs archive adopt}. */
+/** {@code scoutfs archive adopt}: makes a mounted volume the owner of a store again. */
 @Command(
         name = "adopt",
         description = {
-            "Give a store back to the mounted volume from which a restore has taken it.",
-            "Also gives a restored volume a store that could not be written during the restore."
+            "Give a store back to the mounted volume that owned it before a restore took it over.",
+            "It also gives a restored volume a store that could not be written during the restore."
         },
         footer = {
             "",
-            "The present owner can still stage from the store. The next agent checks all files, and keeps the earlier"
-                    + " states.",
+            "The volume that owns the store now can still stage from it, but no longer archives into"
+                    + " it. The next agent checks all files, and keeps the earlier states of the catalog.",
             "",
             "Example:",
             "  scoutfs archive adopt -p /mnt/volume"
@@ -72,7 +72,10 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    /** The volume may have been restored from an older state while this store was away. */
+    /**
+     * Returns the advice to check the store for newer files. The volume may have been restored from an older state
+     * while this store was unavailable.
+     */
     private static String adviceOnNewerFiles(ArchiveStore store, CatalogState last) {
         return ("the last state in %s is of %s. If it has newer files than the volume, copy them before you prune:"
                         + " 'scoutfs archive ls' and 'restore --path' read it with --at @%d")
@@ -84,7 +87,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
             throw new FsException(
                     Errno.EPERM,
                     "the volume at " + target.mountPath() + " has not owned " + store.location()
-                            + ", and was not restored in the place of its owner",
+                            + ", and was not restored to replace its owner",
                     new Advice("name the store of this volume, or make one with 'scoutfs archive store add'"));
         }
         if (store.isLocked()) {

@@ -13,8 +13,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Takes the rest of a command line as options of {@code scoutfs archive run}, and keeps only the {@link StoreOptions}.
- * So a timer uses the stores of the agent's service, and no second list can lack one.
+ * Parses the rest of a command line as options of {@code scoutfs archive run}, and keeps only the {@link StoreOptions}.
+ * A timer can thus reuse the options of the agent's service, instead of a second list of stores that could be
+ * incomplete.
  */
 final class AgentStoreOptions implements IParameterConsumer {
     @Override

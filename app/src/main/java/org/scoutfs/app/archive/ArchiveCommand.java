@@ -10,13 +10,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code scoutfs archive}. */
+/** {@code scoutfs archive}: the parent of all archive subcommands. */
 @Command(
         name = "archive",
         description = {
-            "Copy changed files of a volume into an archive, free their space, and stage them when programs need"
-                    + " them.",
-            "A program that reads, writes or truncates such a file waits until its contents are back."
+            "Copy changed files of a volume into stores, release their space, and stage them again"
+                    + " when programs need them.",
+            "A program that reads, writes or truncates a released file waits until its contents are" + " staged."
         },
         footer = {
             "",
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
         })
 public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before run
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before run().
     private CommandSpec spec;
 
     @Override

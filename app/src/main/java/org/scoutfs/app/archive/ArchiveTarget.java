@@ -27,10 +27,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Which mount and which stores a command of {@code scoutfs archive} works on. */
+/** The options that select the mount and the stores for a subcommand of {@code scoutfs archive}. */
 public final class ArchiveTarget {
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Mixin
@@ -47,7 +47,7 @@ public final class ArchiveTarget {
         return stores;
     }
 
-    /** A volume with its stores, of which some may be missing. */
+    /** An open volume with its stores, some of which may be missing. */
     record Opened(Volume volume, StoreSet stores, AgentLog log) implements AutoCloseable {
         ArchiveContext context() {
             return new ArchiveContext(volume, stores, log);
@@ -61,10 +61,10 @@ public final class ArchiveTarget {
     }
 
     /**
-     * Opens the volume with the named stores, or else with all that it knows. A named store has to open. Another one
-     * that does not is reported, and is among the missing ones of the set.
+     * Opens the volume with the stores from the command line, or else with all stores that it knows. Fails if a store
+     * from the command line cannot be opened. Any other such store is reported, and is listed as missing in the result.
      *
-     * @param withOthers whether the stores of the volume are opened beside the named ones
+     * @param withOthers whether to open the volume's other stores in addition to those from the command line
      */
     Opened open(Host host, boolean withOthers) throws FsException, IOException {
         Volume volume = new MountedVolume(mountPath());
@@ -96,7 +96,10 @@ public final class ArchiveTarget {
         }
     }
 
-    /** Only root sees the stores of a volume. */
+    /**
+     * Returns the error for a volume that seems to have no store. For a user other than root it says that root is
+     * needed, since only root sees the stores.
+     */
     static FsException noStore(String mountPath) {
         return MountCalls.geteuid() == 0
                 ? StoreSet.noStore(mountPath)
@@ -106,7 +109,9 @@ public final class ArchiveTarget {
                         new Advice("run the command as root"));
     }
 
-    /** Returns the directory at which the volume of a path is mounted, as the name of its agent's service has it. */
+    /**
+     * Returns the mount point of the volume that contains a path, in the form used in the name of the agent's service.
+     */
     static String mountPoint(String path) {
         Path absolute = NameText.path(path).toAbsolutePath().normalize();
         try {
@@ -122,19 +127,22 @@ public final class ArchiveTarget {
         return log(spec);
     }
 
-    /** What a command tells. */
+    /** Returns a log that writes to a command's standard output and standard error. */
     public static AgentLog log(CommandSpec command) {
         PrintWriter out = command.commandLine().getOut();
         return new AgentLog(out, command.commandLine().getErr(), isTerminal());
     }
 
-    @SuppressWarnings("SystemConsoleNull") // JDK 25 has none without a terminal
+    @SuppressWarnings("SystemConsoleNull") // In JDK 25, the console is null if there is no terminal.
     static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();
     }
 
-    /** A store on its own volume would archive its own objects for ever, and be lost with the volume. */
+    /**
+     * Throws if a store's directory is on the volume itself. Such a store would archive its own objects forever, and be
+     * lost with the volume.
+     */
     static void requireOutside(Volume volume, Path store) throws FsException {
         Path there = store.toAbsolutePath();
         while (!Files.isDirectory(there) && there.getParent() != null) {
@@ -144,18 +152,19 @@ public final class ArchiveTarget {
         try (Volume other = new MountedVolume(NameText.of(there))) {
             fsid = other.fsid();
         } catch (FsException e) {
-            // no volume
+            // The directory is not on a ScoutFS volume.
             return;
         }
         if (fsid == volume.fsid()) {
             throw new FsException(
                     Errno.EINVAL,
                     NameText.of(store)
-                            + " is on the volume that it is to keep: name a place on other disks, or a bucket");
+                            + " is on the volume that it is to keep, and would be lost with it: name a directory on"
+                            + " other disks, or a bucket");
         }
     }
 
-    /** The inode number of a file on the mount. */
+    /** Returns the inode number of a file, which must be on the mount. */
     long ino(Path file) throws FsException {
         try {
             Object ino = Files.getAttribute(file, "unix:ino");
@@ -166,7 +175,7 @@ public final class ArchiveTarget {
             return (Long) ino;
         } catch (IOException e) {
             throw new FsException(
-                    Errno.ENOENT, "cannot look at " + NameText.of(file) + ": " + Failures.text(Failures.errno(e)), e);
+                    Errno.ENOENT, "cannot access " + NameText.of(file) + ": " + Failures.text(Failures.errno(e)), e);
         }
     }
 }

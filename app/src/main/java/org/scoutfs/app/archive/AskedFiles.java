@@ -29,9 +29,9 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
 
 /**
- * A user's file or tree in a state, as the agent gives it, below those of its directories that have to be made again. A
- * file of the tree that was not archived yet comes from the last state before that has contents for its path. One
- * thread.
+ * Fetches a user's file or tree from the agent, as it was in a state, along with the parent directories that must be
+ * recreated. If a file of the tree was not archived yet, it comes from the last earlier state that has contents for its
+ * path. Not thread-safe.
  */
 final class AskedFiles implements EarlierFiles {
     private final HistoryQuestions agent;
@@ -39,15 +39,22 @@ final class AskedFiles implements EarlierFiles {
     private final List<Xattr> mark;
     private final OwnIds ids = OwnIds.ofProcess();
 
-    /** The way to the tree, the file that is being restored with its directories, and the files that are cold. */
+    /**
+     * The files that are needed at present, by inode number: the parents of the tree, the file being restored with its
+     * directories, and the cold files.
+     */
     private final Map<Long, Known> known = new HashMap<>();
 
     private final Set<Long> cold = new HashSet<>();
 
-    /** @param steps from the directory on which the agent is asked */
+    /**
+     * A file that the agent has described.
+     *
+     * @param steps its path from the directory on which the agent is asked
+     */
     private record Known(EarlierFile file, CatalogState state, List<Step> steps, Outcome outcome) {}
 
-    /** @param mark attributes that the top of the tree gets in addition */
+    /** @param mark additional attributes for the top file or directory of the tree */
     AskedFiles(HistoryQuestions agent, Found found, List<Xattr> mark) {
         this.agent = agent;
         this.found = found;
@@ -58,7 +65,10 @@ final class AskedFiles implements EarlierFiles {
         }
     }
 
-    /** The directory on which the agent is asked has no name, and takes no step. */
+    /**
+     * Returns the first steps of a path that was found. The directory on which the agent is asked has no name, and is
+     * not a step.
+     */
     private static List<Step> steps(Found found, int count) {
         return found.way().stream()
                 .limit(count)
@@ -170,7 +180,7 @@ final class AskedFiles implements EarlierFiles {
                 return Math.max(offset, piece.offset());
             }
 
-            // at the offset that nextData has returned last
+            // The offset is the one that nextData() returned last.
             @Override
             public long read(long offset, MemorySegment to) {
                 long from = offset - piece.offset();

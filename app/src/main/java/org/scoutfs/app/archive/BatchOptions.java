@@ -9,35 +9,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** When a tape store writes. */
+/** The options that decide when a tape store writes a batch to tape. */
 public final class BatchOptions {
     private static final long MIN_BYTES = 1L << 20;
     private static final long MAX_BYTES = 1L << 40;
     private static final long MAX_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Option(
             names = "--batch",
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
-            description = "Write to tape when so much waits. At first: 32G.")
+            description = "Write to tape when this much data is waiting. A new store has 32G.")
     private @Nullable Long batchBytes;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Write to tape when a file has waited so long. At first: 30m.")
+            description = "Write to tape when a file has waited this long. A new store has 30m.")
     private @Nullable Long waitSeconds;
 
     boolean isEmpty() {
         return batchBytes == null && waitSeconds == null;
     }
 
-    /** @param device null if the user has named none */
+    /**
+     * Checks the options, and returns them together with a device.
+     *
+     * @param device null if the user has named none
+     */
     public Attachment with(@Nullable String device) {
         if (batchBytes != null && (batchBytes < MIN_BYTES || batchBytes > MAX_BYTES)) {
             throw new ParameterException(spec.commandLine(), "--batch must be from 1M to 1T");

@@ -20,18 +20,20 @@ import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive deleted}. */
+/** {@code scoutfs archive deleted}: lists the caller's deleted files that the archive knows. */
 @Command(
         name = "deleted",
         description = {
-            "List your own files and directories that the archive knows and the volume no longer has.",
-            "It needs neither root nor the store, but an archive agent of this release on this host."
+            "List your own deleted files and directories that the archive still knows.",
+            "It needs neither root nor access to the store, but an archive agent of this version of"
+                    + " ScoutFS must run on this host."
         },
         footer = {
             "",
-            "Each line has the time of the last state with the file, its size, whether its contents were archived then,"
-                    + " and its path. The path of a directory ends with /. A file is left out if it was only moved, has"
-                    + " another name, or if its path exists again. The lines are not sorted.",
+            "Each line shows when the catalog last had the file, its size, whether its contents were"
+                    + " archived at that time, and its path. The path of a directory ends with /. A file is"
+                    + " left out if it was only moved, if it has another name, or if its path exists again. The"
+                    + " lines are not sorted.",
             "",
             "Examples:",
             "  scoutfs archive deleted projects | sort",
@@ -43,7 +45,8 @@ final class DeletedCommand extends ListingCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
-            description = "Look at and below this directory, which may be gone itself. Default: the working directory.")
+            description = "Search at and below this directory, which may itself be deleted. Default: the working"
+                    + " directory.")
     private String directory = ".";
 
     private boolean any;
@@ -55,7 +58,7 @@ final class DeletedCommand extends ListingCommand {
             UserPath path = UserPath.ofDirectory(directory);
             path.findDeleted(questions, files -> {
                 files.forEach(file -> print(out, new DeletedRow(path.shown(file), file)));
-                // This flushes, and tells when the reader of a pipe has gone.
+                // checkError() flushes, and detects that the reader of a pipe has gone.
                 return !out().checkError();
             });
             if (!any) {
@@ -66,7 +69,7 @@ final class DeletedCommand extends ListingCommand {
                 remark(earlier);
             }
         } catch (FsException e) {
-            // ENOTTY would bring the advice to use cp.
+            // ENOTTY is replaced, because it would add the advice to use cp.
             Errno errno = e.errno() == Errno.ENOTTY ? Errno.EOPNOTSUPP : e.errno();
             throw new FsException(errno, "'" + directory + "': " + Reason.of(e));
         } catch (IOException e) {
@@ -83,7 +86,7 @@ final class DeletedCommand extends ListingCommand {
     }
 
     private record DeletedRow(String path, DeletedFile file) implements Row {
-        /** The catalog has all that there is of an empty file. */
+        /** Returns the inode to show. An empty file counts as archived, because the catalog has everything about it. */
         private ShownInode inode() {
             InodeItem item = file.inode().item();
             return new ShownInode(item, item.size() == 0 ? PathHistory.Stored.ARCHIVED : file.stored());

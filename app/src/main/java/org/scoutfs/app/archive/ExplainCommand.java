@@ -20,12 +20,12 @@ import org.scoutfs.libc.OpenFlags;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive explain}. */
+/** {@code scoutfs archive explain}: shows the rule of a file, and what the agent does with it next. */
 @Command(
         name = "explain",
         description = {
-            "Show which rule holds for a file, what happens to it next, and when.",
-            "Any user can ask for a file that they may read. An agent has to run on this host."
+            "Show which rule applies to a file, what the agent does with the file next, and when.",
+            "Any user can ask about a file that they may read. An archive agent must run on this" + " host."
         },
         footer = {"", "Example:", "  scoutfs archive explain /mnt/volume/a/file"})
 final class ExplainCommand extends ListingCommand {

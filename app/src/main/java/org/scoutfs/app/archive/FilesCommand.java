@@ -25,10 +25,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A command on files of a mounted volume that have copies in its stores. Exit code 1 if it did not succeed for all. */
+/**
+ * Base class for commands that work on files of a mounted volume and their copies in its stores. The exit code is 1
+ * unless the command succeeded for all files.
+ */
 abstract class FilesCommand extends CommandWithHelp implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Mixin
@@ -37,26 +40,30 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
     @Parameters(
             arity = "0..*",
             paramLabel = "FILE",
-            description = "Name files on the mount, or directories for all files in them.")
+            description = "Name files on the mount. A directory stands for all files below it.")
     private List<Path> files = List.of();
 
-    /** The files after {@link #withListed}. */
+    /** The paths to work on, as {@link #withListed} returned them. */
     private final Set<Path> named = new LinkedHashSet<>();
 
-    /** Whether all that was named could be found. */
+    /** Whether all named files and directories could be found and listed. */
     private boolean complete = true;
 
-    /** What is done with each file. */
+    /** The work that a command does for each file. */
     @FunctionalInterface
     interface Action {
         void on(Path file, long ino) throws FsException, IOException, InterruptedException;
     }
 
-    /** @return whether it succeeded for all files */
+    /**
+     * Does the command's work, with the stores open.
+     *
+     * @return whether it succeeded for all files
+     */
     abstract boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException;
 
     /**
-     * Is called instead of everything else if no store was named. By default the volume names them.
+     * Runs the command if no {@code --store} was given. By default, it uses the stores that the volume knows.
      *
      * @return the exit code
      */
@@ -86,24 +93,24 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
-    /** Returns the arguments, to which a command may add a list from standard input. */
+    /** Returns the paths to work on: the arguments, to which a subclass may add paths from standard input. */
     List<Path> withListed(List<Path> arguments) throws FsException, IOException {
         return arguments;
     }
 
-    /** Whether the stores of the volume take part beside the named ones. */
+    /** Returns whether the volume's other stores are opened in addition to those from the command line. */
     boolean needsAllStores() {
         return false;
     }
 
-    /** Refuses options that do not go together, before a store is opened. */
+    /** Rejects options that cannot be combined. It is called before any store is opened. */
     void checkOptions() {}
 
     final boolean hasFiles() {
         return !files.isEmpty();
     }
 
-    /** Whether the command is for all files of the volume. */
+    /** Returns whether the command applies to all files of the volume. */
     boolean isForAll() {
         return false;
     }
@@ -112,12 +119,15 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         return "name files, or --all";
     }
 
-    /** Whether a file was named by itself, and not found in a directory. */
+    /** Returns whether the user named a file directly, rather than a directory that contains it. */
     final boolean isNamed(Path file) {
         return named.contains(file);
     }
 
-    /** A name that cannot be found or listed is reported, and the others go on. */
+    /**
+     * Runs an action for each named file, and for the files below each named directory. A name that cannot be found or
+     * listed is reported and skipped.
+     */
     final void forEachFile(Action action) throws FsException, IOException, InterruptedException {
         for (Path path : named) {
             if (!isDirectoryOfVolume(path) || !new SurveyedFiles(action, this::failed).walk(path)) {
@@ -163,7 +173,10 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
-    /** Fails as its iterator does: an {@link IOException} in the caller is a failure of the store. */
+    /**
+     * Opens a directory. It fails with the same exception as the stream's iterator, because the caller treats an
+     * {@link IOException} as a failure of the store.
+     */
     @MustBeClosed
     private static DirectoryStream<Path> list(Path directory) {
         try {

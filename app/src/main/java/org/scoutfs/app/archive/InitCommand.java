@@ -10,15 +10,15 @@ import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code scoutfs archive init}. */
+/** {@code scoutfs archive init}: creates a store in an empty directory or bucket. */
 @Command(
         name = "init",
         description = {
-            "Make an empty directory or bucket the store of a volume.",
-            "The volume learns of it from the first agent that names it. 'scoutfs archive store add' does both steps"
-                    + " at once.",
-            "An agent works only on a directory that was made so. If the file system of the store is not mounted, the"
-                    + " agent notices that and waits."
+            "Create a store for a volume in an empty directory or bucket.",
+            "The volume starts to use the store when an agent is run with it as --store. 'scoutfs"
+                    + " archive store add' creates a store and adds it to the volume in one step.",
+            "An agent uses only a directory in which a store was created. So if the store's file"
+                    + " system is not mounted, the agent notices that and waits."
         },
         footer = {"", "Example:", "  scoutfs archive init -p /mnt/volume --store /mnt/cold"})
 public final class InitCommand extends CommandWithHelp implements Callable<Integer> {

@@ -23,9 +23,9 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
 
-/** Follows a tape job for a command: its output, its progress, and the signals that stop it. */
+/** Runs a tape job for a command. It prints the job's output and progress, and cancels the job on SIGINT or SIGTERM. */
 public final class JobTerminal implements JobClient.Listener {
-    /** Of progress without a terminal. */
+    /** The interval between progress lines if there is no terminal. */
     private static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
@@ -44,8 +44,10 @@ public final class JobTerminal implements JobClient.Listener {
     }
 
     /**
-     * @param stores the first is that of the job
-     * @param staging for the case that this process runs the job itself
+     * Runs a job, and waits until it ends.
+     *
+     * @param stores the job works on the first of these
+     * @param staging used if this process runs the job itself
      */
     public void run(
             Host host, List<ArchiveStore> stores, @Nullable Staging staging, String kind, List<String> arguments)
@@ -70,7 +72,10 @@ public final class JobTerminal implements JobClient.Listener {
         }
     }
 
-    /** A job that goes on after problems fails with the first of them. */
+    /**
+     * Returns whether a failure was already printed. A job that continues after problems fails in the end with the
+     * first of them.
+     */
     private synchronized boolean wasShown(IOException failure) {
         return !firstProblem.isEmpty() && String.valueOf(failure.getMessage()).startsWith(firstProblem);
     }

@@ -13,11 +13,14 @@ import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
-/** Finds the volume that a tape library serves while its agent does not run, so that the drives are free. */
+/**
+ * Detects that a tape library already serves another volume, even while that volume's agent is not running and the
+ * drives are free.
+ */
 final class LibraryOwners {
     private LibraryOwners() {}
 
-    /** Asks the warm places of the other volumes on this host, as far as they are directories. */
+    /** Throws if another volume on this host uses the library. Only warm places that are directories are checked. */
     static void requireNoOther(String library, long fsid) throws IOException {
         for (MountTable.Entry mount : LocalMounts.all()) {
             if (uses(mount.mountPoint(), library, fsid)) {
@@ -34,12 +37,12 @@ final class LibraryOwners {
                     && ArchiveSettings.read(other).stores().stream()
                             .anyMatch(store -> store.state().isUsable() && library.equals(libraryOf(store.place())));
         } catch (FsException e) {
-            // A mount that has failed says nothing.
+            // A mount that has failed cannot be checked, and is skipped.
             return false;
         }
     }
 
-    /** Empty unless it is the directory of a tape store. */
+    /** Returns the library of the tape store in a directory; empty for any other place. */
     private static String libraryOf(String place) {
         try {
             return Storages.isRemote(place)

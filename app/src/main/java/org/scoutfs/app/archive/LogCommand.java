@@ -29,22 +29,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
-/** {@code scoutfs archive log}. */
+/** {@code scoutfs archive log}: shows how a path has changed over the states of the catalog. */
 @Command(
         name = "log",
         description = {
-            "Show how a file or directory has changed, as the catalog in the store has it. The newest line comes last.",
-            "The file may have been removed. The archive agent of this host shows each user their own files.",
-            "With --store, which needs no mount, or with -p, root names one path, from the root of the volume."
-                    + " Symbolic links of earlier states are not followed. With several stores, it shows the newest"
-                    + " catalog that has the path."
+            "Show how a file or directory has changed over time, according to the catalog in the"
+                    + " store. The newest line comes last.",
+            "It also works for removed files. Without --store and -p, it asks the archive agent of"
+                    + " this host, which shows users only their own files.",
+            "With --store (which needs no mount) or with -p, it needs root and takes one path,"
+                    + " relative to the root of the volume. Symbolic links in earlier states are not followed."
+                    + " With several stores, it uses the newest catalog that has the path."
         },
         footer = {
             "",
-            "A line for each state in which it had other attributes or contents than before: time, type and mode,"
-                + " owner, group, size, time of the last change of contents, and whether the contents are in the"
-                + " store: archived, not archived, or an interim copy of a file that was in use. With several paths,"
-                + " each line begins with its path.",
+            "There is one line for each state of the catalog in which the file's attributes or"
+                    + " contents changed. It shows the time, type and mode, owner, group, size, time of the"
+                    + " last change of contents, and whether the contents are in the store: archived, not"
+                    + " archived, or an interim copy of a file that was in use. With several paths, each line"
+                    + " begins with its path.",
             "",
             "Examples:",
             "  scoutfs archive log report.tar",
@@ -92,7 +95,7 @@ public final class LogCommand extends ListingCommand {
         }
     }
 
-    /** Of several paths, one that fails does not stop the others. */
+    /** Asks the agent about each path. If one of several paths fails, the others are still shown. */
     private void askAll(Output out) throws FsException, IOException {
         try (Host host = Host.system()) {
             AgentQuestions questions = new AgentQuestions(host.clock());
@@ -169,11 +172,11 @@ public final class LogCommand extends ListingCommand {
                         .forEach(moment -> out.row(new LogRow(moment)));
             }
         } catch (IOException e) {
-            // the first failure is reported
+            // The caller reports the first failure instead.
         }
     }
 
-    /** The names on the way from the root. */
+    /** Splits a path into its names, starting at the root. "." and ".." are resolved. */
     public static List<byte[]> names(String path) {
         List<byte[]> names = new ArrayList<>();
         for (String name : path.split("/", -1)) {
@@ -188,7 +191,7 @@ public final class LogCommand extends ListingCommand {
         return names;
     }
 
-    /** The entries on the way from the root to a path that a state must have. */
+    /** Returns the entries from the root to a path in a state. Throws ENOENT if the state lacks the path. */
     static List<Entry> find(CatalogLookup state, String path) throws FsException, IOException {
         List<byte[]> names = names(path);
         List<Entry> found = state.path(names);

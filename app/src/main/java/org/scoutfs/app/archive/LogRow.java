@@ -11,7 +11,7 @@ import org.scoutfs.libc.NameText;
 /** A line of {@code scoutfs archive log}. */
 public record LogRow(Moment moment) implements Row {
 
-    /** As users read it on this machine. */
+    /** Formats a Unix time for users, in the local time zone. */
     public static String time(long unixSeconds) {
         return LocalTimes.text(unixSeconds);
     }

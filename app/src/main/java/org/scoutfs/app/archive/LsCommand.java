@@ -23,15 +23,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive ls}. */
+/** {@code scoutfs archive ls}: lists a directory as a state of the catalog has it. */
 @Command(
         name = "ls",
-        description = {"List a directory as it was, from the catalog in the store.", "With --store, no mount is needed."
+        description = {
+            "List a directory as it was at an earlier time, from the catalog in the store.",
+            "With --store, no mount is needed."
         },
         footer = {
             "",
-            "A line for each name, unsorted: type and mode, owner, group, size, time of the last change of contents,"
-                    + " whether the contents are in the store, and the name.",
+            "There is one line for each name, unsorted. It shows the type and mode, owner, group,"
+                    + " size, time of the last change of contents, whether the contents are in the store, and"
+                    + " the name.",
             "",
             "Examples:",
             "  scoutfs archive ls -p /mnt/volume --at 3h /projects",
@@ -46,8 +49,9 @@ final class LsCommand extends ListingCommand {
 
     @Parameters(
             paramLabel = "DIR",
-            description = "Name a directory or file from the root of the volume. Symbolic links are not followed.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+            description = "Name a directory or file by its path from the root of the volume. Symbolic links are not"
+                    + " followed.")
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private String path;
 
     private record Checked(CatalogState state, CatalogLookup lookup) {}
@@ -57,7 +61,7 @@ final class LsCommand extends ListingCommand {
         try (Host host = Host.system();
                 StoresOrVolume.OpenCatalogs opened = stores.catalogs(host, this::remark)) {
             Catalogs catalogs = opened.catalogs();
-            // read once before anything is printed: damage may show only halfway
+            // The listing is read once before anything is printed, because damage may show only halfway through.
             Checked checked = catalogs.use(Moment.seconds(at), (catalog, state) -> {
                 Checked candidate = new Checked(state, catalog.lookup(state));
                 list(candidate, _ -> {});

@@ -20,26 +20,26 @@ import org.scoutfs.cli.value.TimeSpan;
 import picocli.CommandLine.ITypeConverter;
 
 /**
- * Points in time in options.
+ * Parses a point in time in a command option. It accepts:
  *
  * <ul>
  *   <li>A day, which means its last second: {@code 2026-03-01}, {@code 1 Mar 2026}, {@code yesterday}, {@code today}.
- *   <li>A day with a time, and perhaps a zone: {@code 2026-03-01 8:30}, {@code yesterday 18:30}, and the output of
+ *   <li>A day with a time, and optionally a zone: {@code 2026-03-01 8:30}, {@code yesterday 18:30}, and the output of
  *       {@code date}, {@code date -R}, {@code date -Iseconds}, {@code stat} and {@code ls --full-time}.
- *   <li>A time alone, which means the last time that the clock showed it: {@code 18:30}.
- *   <li>{@code now}, or a {@link TimeSpan} before it: {@code 3h}, {@code 2 weeks ago}.
+ *   <li>A time of day alone, which means its most recent occurrence: {@code 18:30}.
+ *   <li>{@code now}, or a {@link TimeSpan} before now: {@code 3h}, {@code 2 weeks ago}.
  *   <li>Seconds since 1970: {@code @1772353800}.
  * </ul>
  */
 public final class Moment implements ITypeConverter<Moment.At> {
-    /** The help of {@code --at}. */
-    static final String AT = "Use the last state up to this time, such as 2026-03-01 18:30, or 3h for three hours ago."
-            + " A day alone means that day's end. Default: the latest state.";
+    /** The help text for the option {@code --at}. */
+    static final String AT = "Use the last state of the catalog up to this time, such as 2026-03-01 18:30, or 3h for"
+            + " three hours ago. A date alone means the end of that day. Default: the latest state.";
 
-    /** A span, but no day such as {@code 1 Mar 2026} and no bare number. */
+    /** Matches a time span, but not a date such as {@code 1 Mar 2026} and not a bare number. */
     private static final Pattern SPAN = Pattern.compile("(?i)(\\d+ ?[a-z][a-z\\d ,]*?(?<=[a-z]))(?: ago)?");
 
-    /** A time of day with its zone, anywhere in a text in capitals. The rest of the text is the day. */
+    /** Matches a time of day with an optional zone, anywhere in an upper-case text. The rest of the text is the day. */
     private static final Pattern TIME =
             Pattern.compile("(?:^| |(?<=\\d)T)(?<clock>\\d\\d?:\\d\\d(?::\\d\\d)?)(?:(?<=:\\d\\d:\\d\\d)[.,]\\d{1,9})?"
                     + "(?: ?(?<half>[AP]M))?(?: ?(?<zone>[+-]\\d\\d(?::?\\d\\d)?|(?!TODAY)[A-Z]{1,5}))?(?= |$)");
@@ -50,9 +50,9 @@ public final class Moment implements ITypeConverter<Moment.At> {
             format("[EEEE ][EEE ][uuuu-M-d][MMMM d uuuu][MMM d uuuu][d MMMM uuuu][d MMM uuuu]");
 
     /**
-     * What was named.
+     * A parsed point in time.
      *
-     * @param ago whether seconds count back from now, and not on from 1970
+     * @param ago whether the seconds count back from now, rather than forward from 1970
      */
     public record At(boolean ago, long seconds) {
         public long unixSeconds() {
@@ -65,7 +65,11 @@ public final class Moment implements ITypeConverter<Moment.At> {
         return parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
     }
 
-    /** @param now in the local zone */
+    /**
+     * Parses a point in time.
+     *
+     * @param now the current time, in the local zone
+     */
     static At parse(String text, ZonedDateTime now) {
         String words = PastedText.withPlainBlanks(text).strip().replaceAll(" +", " ");
         if (words.matches("@\\d{1,12}")) {
@@ -110,7 +114,10 @@ public final class Moment implements ITypeConverter<Moment.At> {
                 .toEpochSecond();
     }
 
-    /** On the night when clocks go back, they show some times twice. */
+    /**
+     * Returns the most recent occurrence of a time of day, as Unix time. On the night when clocks go back, some times
+     * occur twice.
+     */
     private static long last(LocalTime time, ZonedDateTime now) {
         for (LocalDate day = now.toLocalDate(); ; day = day.minusDays(1)) {
             ZonedDateTime first = ZonedDateTime.of(day, time, now.getZone());
@@ -149,7 +156,7 @@ public final class Moment implements ITypeConverter<Moment.At> {
                 .withResolverStyle(ResolverStyle.STRICT);
     }
 
-    /** Returns the Unix time of an option that may be missing. */
+    /** Returns the Unix time that an option gives, or null if the option was not given. */
     static @Nullable Long seconds(@Nullable At at) {
         return at == null ? null : at.unixSeconds();
     }

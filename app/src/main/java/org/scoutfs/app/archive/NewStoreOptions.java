@@ -26,25 +26,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How a new store keeps its contents. */
+/** The options that decide how a new store keeps file contents. */
 final class NewStoreOptions {
     static final String ONLY_DEVICE = "auto";
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Option(
             names = "--packed",
-            description = "Put small files together into objects of 64 MiB, for tape gateways and for millions of small"
-                    + " files. Buckets are always packed.")
+            description = "Combine small files into packs of 64 MiB. Use it for tape gateways and for millions of"
+                    + " small files. Buckets are always packed.")
     private boolean packed;
 
     @Option(
             names = "--contents",
             paramLabel = "PLACE",
-            description = "Keep the contents of files in this empty directory or bucket, such as one that takes only"
-                    + " a cold class. The store has all else, and remembers the place with its options.")
+            description = "Keep the contents of files in this separate, empty directory or bucket, such as a bucket"
+                    + " that allows only a cold storage class. The store itself keeps everything else, and"
+                    + " remembers this place with its options.")
     private @Nullable String contents;
 
     @Option(
@@ -52,8 +53,9 @@ final class NewStoreOptions {
             paramLabel = "DEVICE",
             arity = "0..1",
             fallbackValue = ONLY_DEVICE,
-            description = "Keep the contents of files on tape (experimental), with this changer or single drive, as"
-                    + " /dev/sgN; default: the only one. The store has all else.")
+            description = "Keep the contents of files on tape (experimental). DEVICE is a changer or single drive,"
+                    + " as /dev/sgN; default: the only one. The directory or bucket of the store keeps"
+                    + " everything else.")
     private @Nullable String tape;
 
     @Mixin
@@ -68,7 +70,7 @@ final class NewStoreOptions {
         return !packed && contents == null && tape == null;
     }
 
-    /** Refuses options that do not go together, or not with so many stores. */
+    /** Rejects options that cannot be combined, or that cannot be used for this number of stores. */
     void check(int stores) throws FsException {
         if (tape != null && (packed || contents != null)) {
             throw new ParameterException(spec.commandLine(), "--tape goes with neither --packed nor --contents");
@@ -81,7 +83,8 @@ final class NewStoreOptions {
         }
         Attachment _ = attachment();
         if (contents != null && stores > 1) {
-            throw new FsException(Errno.EINVAL, "--contents is for one store: make each with a command of its own");
+            throw new FsException(
+                    Errno.EINVAL, "--contents is for one store: create each store with a separate command");
         }
     }
 
@@ -89,7 +92,7 @@ final class NewStoreOptions {
         return tape == null ? null : batches.with(tape.equals(ONLY_DEVICE) ? null : tape);
     }
 
-    /** Makes an empty place a store of a volume, and says so. */
+    /** Creates a store for a volume in an empty place, and prints a confirmation. */
     void make(String place, StorageOptions options, Volume volume, Host host, AgentLog log) throws FsException {
         boolean packs = packed || Storages.isRemote(contents == null ? place : contents);
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);

@@ -9,9 +9,9 @@ import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 
 /**
- * The owner and group that this process gives to a file from the agent.
+ * Chooses the owner, group and mode for a file that this process restores through the agent.
  *
- * @param mapped whether it runs in a user namespace, where the volume's numbers mean other users or none
+ * @param mapped whether the process runs in a user namespace, where the volume's ids mean other users or none
  */
 record OwnIds(int uid, int gid, boolean mapped) {
     static OwnIds ofProcess() {
@@ -31,7 +31,10 @@ record OwnIds(int uid, int gid, boolean mapped) {
         return file.uid() == EarlierFile.ANY_ID ? uid : file.uid();
     }
 
-    /** {@link EarlierFile#ANY_ID} leaves a new file the group that it has. */
+    /**
+     * Returns the group for a restored file. {@link EarlierFile#ANY_ID} means that the new file keeps the group it was
+     * created with.
+     */
     int gid(InodeItem file) {
         return mapped || file.gid() == EarlierFile.ANY_ID && uid == 0 ? gid : file.gid();
     }

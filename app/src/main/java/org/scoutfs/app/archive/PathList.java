@@ -7,12 +7,13 @@ import org.scoutfs.error.FsException;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Paths as arguments, and on standard input. */
+/** The paths that a command takes as arguments or from standard input. */
 final class PathList {
     @Parameters(
             arity = "1..*",
             paramLabel = "PATH",
-            description = "Name a file or directory on a mount, or - to read paths from standard input, one a line.")
+            description =
+                    "Name a file or directory on a mount, or - to read paths from standard input, one per" + " line.")
     private List<String> paths = List.of();
 
     @Option(
@@ -24,7 +25,7 @@ final class PathList {
         PathInput.forEach(paths, nul, System.in, visitor);
     }
 
-    /** The arguments as they were typed. */
+    /** Returns the arguments as they were typed. */
     List<String> arguments() {
         return paths;
     }

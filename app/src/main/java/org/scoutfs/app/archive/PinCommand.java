@@ -17,13 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive pin}. */
+/** {@code scoutfs archive pin}: stages files, and keeps them from being released until a date. */
 @Command(
         name = "pin",
         description = {
-            "Stage files, and keep them on disk until a date.",
-            "Any user can pin files that they own or may read, within a limit of bytes and of time. A new pin replaces"
-                    + " your earlier one. Files that come into a directory later are not pinned."
+            "Stage files, and keep them from being released until a date.",
+            "Any user can pin files that they own or may read, up to a limit on the total size and on"
+                    + " the duration. A new pin on a file replaces your earlier one. Files that are added to a"
+                    + " directory later are not pinned."
         },
         footer = {
             "",
@@ -49,7 +50,7 @@ final class PinCommand extends CommandWithHelp implements Callable<Integer> {
             description = "End the pins after this long, such as 12h or 2w.")
     private @Nullable Long seconds;
 
-    @Option(names = "--no-wait", description = "Return without waiting for offline files.")
+    @Option(names = "--no-wait", description = "Return without waiting until offline files are staged.")
     private boolean noWait;
 
     @Parameters(arity = "1..*", paramLabel = "FILE", description = UserOptions.FILES)

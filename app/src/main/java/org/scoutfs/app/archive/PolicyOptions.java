@@ -6,21 +6,20 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.stores.Setting;
 import picocli.CommandLine.Option;
 
-/** The settings of a volume that are also options of an agent. */
+/** The options that exist both as settings of a volume and as options of an agent. */
 final class PolicyOptions {
     @Option(
             names = "--release-after",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Release files that were not changed, archived or staged for this time.")
+            description = "Release files that have not been changed, archived or staged for this long.")
     private @Nullable Long releaseAfter;
 
     @Option(
             names = "--high-water",
             paramLabel = "PERCENT",
-            description =
-                    "Release files when the data device is this full, first those that were changed or read longest"
-                            + " ago.")
+            description = "Start releasing files when the data device is this full, beginning with those that were"
+                    + " changed or read longest ago.")
     private @Nullable Long highWater;
 
     @Option(
@@ -33,27 +32,27 @@ final class PolicyOptions {
             names = "--keep",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --high-water, keep files that were archived or staged within this time. Default: 10m,"
-                    + " but none while programs wait for space.")
+            description = "With --high-water, do not release files that were archived or staged within this time,"
+                    + " unless programs are waiting for space. Default: 10m.")
     private @Nullable Long keep;
 
     @Option(
             names = "--settle",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Copy a file when it was unchanged for this time. Large files wait longer, up to an hour;"
-                    + " a file that keeps changing is copied after six times its wait. Default: 10s.")
+            description = "Archive a file once it has been unchanged for this long. Large files wait longer, up to"
+                    + " an hour. A file that keeps changing is archived after six times its wait. Default: 10s.")
     private @Nullable Long settle;
 
     @Option(
             names = "--space-wait",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --high-water, let programs wait for space while the agent makes room, and fail when it"
-                    + " could make none for this time. 0 turns waiting off. Default: 1m.")
+            description = "With --high-water, let programs wait for space while the agent releases files. They fail"
+                    + " if the agent could free nothing for this long. 0 turns waiting off. Default: 1m.")
     private @Nullable Long spaceWait;
 
-    /** Returns those that the user has given. */
+    /** Returns the settings that were given on the command line. */
     Map<Setting, Long> given() {
         Map<Setting, Long> given = new EnumMap<>(Setting.class);
         put(given, Setting.RELEASE_AFTER, releaseAfter);
@@ -71,7 +70,7 @@ final class PolicyOptions {
         }
     }
 
-    /** Returns what is wrong with the watermarks among some values; empty if nothing is. */
+    /** Checks the watermarks among some settings, and returns an error message; empty if they are valid. */
     static String problem(Map<Setting, Long> values) {
         long high = values.getOrDefault(Setting.HIGH_WATER, Setting.HIGH_WATER.unset());
         return values.getOrDefault(Setting.LOW_WATER, 0L) > Math.max(0, high)

@@ -19,20 +19,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive prune}. */
+/** {@code scoutfs archive prune}: deletes the old states and unneeded copies in the stores. */
 @Command(
         name = "prune",
         description = {
-            "Delete archive copies that no file needs any more.",
-            "These are copies of removed files and of versions that are neither present nor recorded, unless an"
-                    + " earlier state needs them that is kept. Packs that are mostly dead are repacked. Agents may run"
-                    + " meanwhile."
+            "Permanently delete old states of the catalog, and the copies that are no longer needed,"
+                    + " from the stores.",
+            "It deletes earlier states that are older than --keep-states. Then it deletes the copies of"
+                    + " removed files and of earlier data versions, unless a file or a remaining state needs"
+                    + " them. What it deletes can no longer be restored or undeleted. Packs that are mostly"
+                    + " obsolete are rewritten to free their space. Agents may keep running."
         },
         footer = {
             "",
-            "A backup or snapshot of the metadata device may need what is removed here.",
-            "Ends with 1 if something stays because it is damaged or cannot be read.",
-            "scoutfs-prune@MOUNT.timer starts one each week.",
+            "A backup or snapshot of the metadata device may still need the copies that prune" + " deletes.",
+            "The exit code is 1 if something was kept because it is damaged or cannot be read.",
+            "scoutfs-prune@MOUNT.timer runs this command once a week.",
             "",
             "Examples:",
             "  scoutfs archive prune -p /mnt/volume",
@@ -55,14 +57,14 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             names = "--keep-states",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Keep earlier states of the volume for this time, with the contents that they need: archive"
-                    + " restore --at can go back as far. Default: the volume's setting keep-past, or"
-                    + " --min-age if that is longer or the volume has no such setting.")
+            description = "Keep earlier states of the catalog for this long, with the contents that they need."
+                    + " 'archive restore --at' can go back this far. Default: the volume's setting keep-past,"
+                    + " or --min-age if that is longer or the volume has no such setting.")
     private @Nullable Long keepStates;
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "Only say which objects would be removed.")
+            description = "Delete nothing; only list the objects that would be removed.")
     private boolean dryRun;
 
     private PruneOptions options(ArchiveSettings settings) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
-/** What {@code tape rebuild} and {@code archive restore --from-tape} share. */
+/** The options and the code that {@code tape rebuild} and {@code archive restore --from-tape} share. */
 public final class RebuildOptions {
     @Option(
             names = "--id",
@@ -39,11 +39,12 @@ public final class RebuildOptions {
             paramLabel = "BARCODE",
             split = ",",
             converter = Barcode.class,
-            description = "Read only these cartridges, which each store has written last, and those that may have been"
-                    + " written since. The others are read when their files are needed. Default: read all.")
+            description = "Read only these cartridges (the last ones that each store wrote), and any that may have"
+                    + " been written after them. The others are read when their files are needed. Default: read"
+                    + " all cartridges.")
     private List<String> last = List.of();
 
-    /** Takes the id of a store. */
+    /** Checks that an argument has the form of a store id. */
     public static final class Id implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
@@ -70,8 +71,10 @@ public final class RebuildOptions {
     }
 
     /**
+     * Rebuilds the given stores from their cartridges.
+     *
      * @param device null for the only library of this host
-     * @param again as for {@link Scope}
+     * @param again passed on to {@link Scope}
      */
     public void rebuild(CommandLine command, StoreOptions stores, @Nullable String device, boolean again, Host host)
             throws FsException, IOException, InterruptedException {
@@ -112,7 +115,10 @@ public final class RebuildOptions {
         }
     }
 
-    /** A signal just ends the process: nothing is written to tape. */
+    /**
+     * Prints the output of a rebuild. It never requests a stop: a signal simply ends the process, which is safe because
+     * nothing is written to tape.
+     */
     private record Shown(JobTerminal terminal) implements Rebuild.Watch {
         @Override
         public void line(String text) {

@@ -15,15 +15,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive release}. */
+/** {@code scoutfs archive release}: frees the space of archived files on the data device. */
 @Command(
         name = "release",
         description = {
-            "Free the space of archived files on the data device.",
-            "Without --store, any user can ask the agent to release files that they own or may write, once these are"
-                    + " archived. The FILE - reads paths from standard input.",
-            "A file is released only if each store of its rule has a sound copy of its present version: warm copies"
-                    + " are read back, cold ones compared by checksum. The exit code is 1 if a file was not released."
+            "Remove the contents of archived files from the data device, to free their space.",
+            "Names, sizes and times stay. The contents are then only in the stores, and are staged"
+                    + " again when they are read.",
+            "Without --store, any user can ask the agent to release files that they own or may write,"
+                    + " once these are archived. If FILE is -, paths are read from standard input.",
+            "A file is released only if each store of its rule has an intact copy of its current"
+                    + " contents. Warm copies are read back to check that, and cold ones are compared by"
+                    + " checksum. The exit code is 1 if a file was not released."
         },
         footer = {
             "",
@@ -38,7 +41,7 @@ public final class ReleaseCommand extends FilesCommand {
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "Only say which files it would release.")
+            description = "Release nothing; only list the files that would be released.")
     private boolean dryRun;
 
     @Override

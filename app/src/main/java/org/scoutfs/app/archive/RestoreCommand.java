@@ -63,24 +63,29 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code scoutfs archive restore}. */
+/** {@code scoutfs archive restore}: restores a whole volume, or one path, from the stores. */
 @Command(
         name = "restore",
         exitCodeList = {
             "1:The command failed.",
-            "3:All is restored but what is listed: files of a volume that could not be filled, or with --path names"
-                    + " that differ and were kept."
+            "3:Everything was restored except what is listed: files whose contents are not available"
+                    + " or, with --path, existing files that differ and were kept."
         },
         description = {
-            "Make a lost volume anew from its stores, or restore one file or directory as it was.",
-            "All files are there when the command ends, with their names and attributes. Their contents come from the"
-                    + " store when they are read, so run an agent on the new mount."
+            "Recreate a lost volume from its stores, or restore one file or directory as it was.",
+            "Restoring a volume formats META-DEVICE and DATA-DEVICE, which destroys everything on"
+                    + " them; devices that are not empty need --force. Restoring with --path replaces existing"
+                    + " files only with --force.",
+            "When the command ends, the new volume has all files with their names and attributes."
+                    + " Their contents are staged from the store when they are read, so run an agent on the new"
+                    + " mount."
         },
         footer = {
             "",
-            "One store is enough to name: it knows the others. They then belong to the new volume, so the former one"
-                    + " must not be mounted. 'scoutfs archive adopt' gives them back. Each file that gets earlier"
-                    + " contents, or none, is listed.",
+            "It is enough to name one store, because it knows the others. Unless you use --drill or"
+                    + " --path, the new volume takes over all the stores, so the former volume must not be"
+                    + " mounted. 'scoutfs archive adopt' gives them back. The command lists each file that gets"
+                    + " earlier contents, or none.",
             "",
             "Examples:",
             "  scoutfs archive restore --store /mnt/cold /dev/vg/meta /dev/vg/data",
@@ -91,7 +96,7 @@ import picocli.CommandLine.Spec;
         })
 final class RestoreCommand extends CommandWithHelp implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Mixin
@@ -99,25 +104,25 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Option(
             names = "--only",
-            description =
-                    "Use only the stores that are named. By default a store brings the others of its volume along, and"
-                            + " the files of one that is missing wait for it.")
+            description = "Use only the stores that are named. By default, the other stores of the same volume are"
+                    + " used too, and files whose contents are in a missing store stay offline until it is"
+                    + " back.")
     private boolean only;
 
     @Parameters(
             arity = "0..2",
             paramLabel = "META-DEVICE DATA-DEVICE",
-            description = "Make the new volume on these two devices.")
+            description = "Format these two devices, and create the new volume on them.")
     private List<Path> devices = List.of();
 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "Restore only this file or directory, named from the root of the volume; / is all. What is in"
-                    + " the way and differs is kept and named.")
+            description = "Restore only this file or directory, given by its path from the root of the volume; /"
+                    + " restores everything. Existing files that differ are kept and listed.")
     private @Nullable String path;
 
-    @Option(names = "--into", paramLabel = "DIR", description = "With --path, make the copy in this directory.")
+    @Option(names = "--into", paramLabel = "DIR", description = "With --path, restore into this directory.")
     private @Nullable String into;
 
     @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Moment.AT)
@@ -134,8 +139,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             arity = "0..1",
             fallbackValue = NewStoreOptions.ONLY_DEVICE,
             paramLabel = "DEVICE",
-            description = "First make each STORE, an empty place, anew from the cartridges in this changer or drive, as"
-                    + " 'scoutfs tape rebuild' does. Default: the only one of this host.")
+            description = "First rebuild each STORE, which must be an empty directory or bucket, from the"
+                    + " cartridges in this changer or drive, as 'scoutfs tape rebuild' does. Default: the only"
+                    + " device of this host.")
     private @Nullable String fromTape;
 
     @Mixin
@@ -146,16 +152,21 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Option(
             names = "--drill",
-            description = "Try a restore: the store stays with its volume, and the new volume only reads from it.")
+            description =
+                    "Test a restore: the stores stay with their volume, and the new volume only reads from" + " them.")
     private boolean drill;
 
     @Option(
             names = {"-f", "--force"},
-            description = "Overwrite devices that are not empty. With --path, replace files that differ, each once its"
-                    + " old contents have been read whole, and reset the attributes of directories.")
+            description = "Overwrite devices that are not empty; their data is lost. With --path, replace existing"
+                    + " files that differ, each only after its archived contents have been read completely, and"
+                    + " reset the attributes of directories.")
     private boolean force;
 
-    @Option(names = "--json", description = "With --path, print JSON lines: one for each kept name, then the sums.")
+    @Option(
+            names = "--json",
+            description =
+                    "With --path, print JSON lines: one for each existing name that was kept, then the" + " totals.")
     private boolean json;
 
     @Option(
@@ -165,10 +176,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     private volatile Step step = Step.READING;
 
-    /** The owner of the store with the newest state. Another store may have missed an earlier restore. */
+    /**
+     * The fsid of the lost volume, taken from the store with the newest state. Another store may have missed an earlier
+     * restore.
+     */
     private long lostFsid;
 
-    /** How far a volume is, and what to do if the command ends there. */
+    /** How far the restore of a volume has got, with the advice to print if the command ends at that step. */
     private enum Step {
         READING("the volume is not restored: repeat the command"),
         FILLING("the volume is incomplete and cannot be mounted: repeat the command with --force"),
@@ -185,7 +199,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
         if (!slots.isEmpty()) {
-            // for what is wrong with them
+            // The slots are parsed only to report errors early.
             List<QuorumSlot> _ = QuorumSlotText.parseAll(spec.commandLine(), slots);
         }
         boolean one = path != null;
@@ -222,7 +236,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
     }
 
-    /** @return false if it runs already */
+    /**
+     * Removes a shutdown hook.
+     *
+     * @return false if the JVM is already shutting down
+     */
     private static boolean remove(Thread hook) {
         try {
             return Runtime.getRuntime().removeShutdownHook(hook);
@@ -258,7 +276,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             if (path == null || into == null) {
                 return restoreVolume(host, opened, Catalogs.of(opened, this::remark));
             }
-            // A store that was not named may belong to another volume, and have the states of that one.
+            // A store that was not named may belong to another volume, and hold that volume's states.
             Catalogs catalogs =
                     Catalogs.of(opened, store -> fsids.isEmpty() || fsids.contains(store.fsid()), this::remark);
             try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::is)
@@ -269,7 +287,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
     }
 
-    /** In {@code --from-tape META DATA} the parser takes the first for the library. */
+    /** Corrects the parsing of {@code --from-tape META DATA}, where picocli mistakes META for the tape device. */
     private void takeBackMetaDevice() {
         List<String> words = spec.commandLine().getParseResult().originalArgs();
         if (fromTape != null
@@ -312,7 +330,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 .execute(words.toArray(String[]::new));
     }
 
-    /** @param unstaged whether --stage has left files offline */
+    /**
+     * A volume that was restored.
+     *
+     * @param unstaged whether --stage has left files offline
+     */
     private record Made(
             long fsid,
             CatalogState state,
@@ -338,7 +360,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
         UnfinishedDataDevice.finish(devices.getLast());
         step = takeover == null ? Step.DONE : Step.HANDING_OVER;
-        // Also of an open one: the lost volume may have been made secure after the restored state.
+        // This is printed for an open volume too, because the lost volume may have been made secure after the restored
+        // state.
         log.plain(
                 made.former.isSecure()
                         ? "the new volume is secure, with a new secret"
@@ -348,8 +371,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
             if (!opened.missing().isEmpty()) {
-                remark("the missing stores may have newer files; when they are back, 'scoutfs archive adopt' gives"
-                        + " them to the new volume, and says how to get those");
+                remark("the missing stores may have newer files; when they are back, 'scoutfs archive adopt'"
+                        + " gives them to the new volume, and says how to get these files");
             }
         }
         step = Step.DONE;
@@ -361,7 +384,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 : 0;
     }
 
-    /** @throws IOException only if the catalog cannot be read */
+    /**
+     * Mounts the new volume, and fills it according to the plan.
+     *
+     * @throws IOException only if the catalog cannot be read
+     */
     private Made fill(Host host, RestorePlan plan, SuperBlock former, AgentLog log) throws FsException, IOException {
         Path meta = devices.getFirst();
         try (Mount mount = mount(host)) {
@@ -417,7 +444,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         return what + " '" + file.path() + "': " + file.outcome().text();
     }
 
-    /** @return whether all files are online. The volume is complete without that */
+    /**
+     * Stages all files of the new volume.
+     *
+     * @return whether all files are online; the volume is complete even if they are not
+     */
     private boolean stageAll(ArchiveContext context) throws FsException {
         AgentLog log = context.log();
         try (BulkStage all = new BulkStage(context, false)) {
@@ -430,7 +461,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                             lost));
             return lost == 0;
         } catch (IOException e) {
-            remark("not all files are staged, 'scoutfs archive stage --all' does the rest: " + Reason.of(e));
+            remark("not all files were staged; run 'scoutfs archive stage --all' for the rest: " + Reason.of(e));
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -465,7 +496,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         return words;
     }
 
-    /** Another command as a part of this one: it says by itself what is wrong. */
+    /** Runs another command as a step of this one. That command prints its own error messages. */
     private void run(Callable<Integer> command, List<String> words) throws FsException {
         if (line(command, new PrintWriter(Writer.nullWriter())).execute(words.toArray(String[]::new)) != 0) {
             throw new FsException(Errno.ECANCELED, "the volume was not restored");

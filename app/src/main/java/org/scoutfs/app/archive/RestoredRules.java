@@ -9,14 +9,17 @@ import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.libc.ShownText;
 
-/** Rules hold for stores by their ids, but their text has the places that the stores had when it was set. */
+/**
+ * Warns after a restore about rules whose stores have moved or are missing. Rules refer to stores by id, but their text
+ * has the places that the stores had when the rules were set.
+ */
 final class RestoredRules {
     private RestoredRules() {}
 
     /**
-     * A sentence for each store of the rules that is elsewhere now, or is none of these.
+     * Returns a remark for each store in the rules that has moved, or is not among the given stores.
      *
-     * @param rules as {@link StoredRules#read} returns them
+     * @param rules the value that {@link StoredRules#read} returns
      */
     static List<String> remarks(@Nullable String rules, List<ArchiveStore> stores, ArchiveSettings settings) {
         Map<String, Long> named = rules == null ? Map.of() : StoredRules.stores(rules);
@@ -32,7 +35,7 @@ final class RestoredRules {
         return stores.stream()
                 .filter(store -> store.id() == id)
                 .map(store -> "which is now " + store.location()
-                        + ". They still hold for it; write the new place when you next set them")
+                        + ". The rules still apply to it; write its new place when you next set them")
                 .findFirst()
                 .orElse("which this restore lacks. Their files get no copy there, and are not released, until the"
                         + " agents have it or 'scoutfs archive rules --set' names another");

@@ -40,36 +40,39 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code scoutfs archive rules}. */
+/** {@code scoutfs archive rules}: shows or sets the rules of a volume. */
 @Command(
         name = "rules",
         exitCodeList = {"130:SIGINT has ended the dry run.", "143:SIGTERM has ended the dry run."},
         description = {
             "Show or set the rules by which files are archived and released.",
-            "They are kept in the volume, so the agents of all hosts follow them within seconds. A file that has an"
-                    + " error is refused, and the old rules stay."
+            "The rules are kept in the volume, so the agents of all hosts follow them within seconds."
+                    + " --set replaces all existing rules. A rules file with an error is refused, and the old"
+                    + " rules stay."
         },
         footer = {
             "",
-            "The file is TOML. The first [[rule]] that fits a file holds; what it leaves out comes from the settings"
-                    + " of the volume. An empty file removes all rules.",
+            "The rules file is TOML. The first [[rule]] that matches a file applies to it. Values"
+                    + " that the rule does not set come from the settings of the volume. An empty rules file"
+                    + " removes all rules.",
             "",
-            "  name = \"scratch\"           for 'scoutfs archive explain'",
-            "  path = \"/projects/*/tmp\"   from the root of the volume, with all below",
+            "  name = \"scratch\"           shown by 'scoutfs archive explain'",
+            "  path = \"/projects/*/tmp\"   from the root of the volume, with all below it",
             "  files = [\"*.o\", \"core\"]    names of files",
             "  min_size, max_size         such as \"10M\"",
             "  owner, project             one, or a list",
-            "  stores = [\"cold\"]          only these get a copy",
+            "  stores = [\"cold\"]          only these stores get a copy",
             "  settle = \"1h\"              as the agent's --settle, also for small files",
             "  release_after = \"7d\"       or \"never\": then only for space or on request",
             "  archive = false            no copy, and no release",
             "  release = false            never released",
-            "  stub, stub_end             so many bytes stay online at each end",
+            "  stub, stub_end             bytes that stay online at the start, and at the end",
             "",
-            "Names in path and files may have *, ?, [a-z], [!x] and {a,b}, as in a shell. Write [*] or [[] for such a"
-                    + " character itself. A rule that cannot fit is refused.",
+            "Names in path and files may contain *, ?, [a-z], [!x] and {a,b}, as in a shell. Write"
+                    + " [*] or [[] to match such a character itself. A rule that can never match is refused.",
             "",
-            "A section [pins] has the size that each user may pin (100G), and the longest time (90d).",
+            "A section [pins] sets the size that each user may pin (default 100G), and the longest"
+                    + " time for a pin (default 90d).",
             "",
             "Examples:",
             "  scoutfs archive rules -p /mnt/volume > rules.toml",
@@ -88,9 +91,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     @Option(
             names = {"-n", "--dry-run"},
-            description =
-                    "With --set, change nothing: check the file, count the files of each rule, and show what would"
-                            + " change for them. This reads the inode of each file.")
+            description = "With --set, change nothing: check the rules file, count the files that each rule"
+                    + " matches, and show what would change for them. This reads the inode of every file.")
     private boolean dryRun;
 
     @Mixin
@@ -117,11 +119,14 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    /** Without the right the attribute would seem to be missing. */
+    /**
+     * Throws unless the volume supports rules and the caller is root. To other users, the rules attribute would seem to
+     * be missing.
+     */
     private static void requireRules(Volume volume) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         if (indexes == null) {
-            throw new FsException(Errno.EOPNOTSUPP, "rules need format version 2: change-format-version");
+            throw new FsException(Errno.EOPNOTSUPP, "rules need format version 2: see 'scoutfs change-format-version'");
         }
         try {
             indexes.totals(0, 0, 0, 1);
@@ -139,7 +144,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     private void show(@Nullable String rules) {
         String text = rules == null ? "" : StoredRules.text(rules);
         if (text.isBlank()) {
-            err().println("rules: the volume has none; the options of the agent hold for all files");
+            err().println("rules: the volume has none; the options of the agent apply to all files");
         }
         remarkOnOutdatedPatterns(rules);
         out().print(text);
@@ -148,12 +153,13 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     private void remarkOnOutdatedPatterns(@Nullable String rules) {
         if (rules != null && StoredRules.hasOutdatedPatterns(rules)) {
-            err().println("rules: an earlier release has set the volume's rules, so [, { and \\ stand for themselves in"
-                    + " them; in rules that are set now, write [[], [{] and \\\\ for these characters");
+            err().println("rules: an older version of ScoutFS has set the volume's rules, so [, { and \\ are plain"
+                    + " characters in them; in rules that you set now, write [[], [{] and \\\\ for these"
+                    + " characters");
         }
     }
 
-    /** Returns the exit code. */
+    /** Checks the rules in a file and sets them, or previews them in a dry run. Returns the exit code. */
     private int set(Volume volume, String name, List<ArchiveStore> stores, Host host) throws FsException, IOException {
         remarkOnOutdatedPatterns(StoredRules.read(volume));
         ArchiveSettings settings = ArchiveSettings.read(volume);
@@ -166,8 +172,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             Rules rules = StoredRules.decode(value);
             newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
             if (StoredRules.hasShellPatterns(value)) {
-                err().println("rules: agents of earlier releases do not know [...], {...} and \\ in patterns; under"
-                        + " these rules they archive all files and release none");
+                err().println("rules: older agents do not know [...], {...} and \\ in patterns; under these rules they"
+                        + " archive all files and release none");
             }
             if (!dryRun) {
                 StoredRules.write(volume, value);
@@ -226,7 +232,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 throw new FsException(
                         Errno.E2BIG,
                         name + " has more than " + StoredRules.MAX_BYTES / 1024 + " KiB",
-                        new Advice("name many directories with one *"));
+                        new Advice("shorten it, for example by matching many directories with one *"));
             }
             return text;
         } catch (IOException e) {
@@ -236,7 +242,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     }
 
     /**
-     * Finds a store by its name, its place or its id, among those that were named and the active ones of the volume.
+     * Returns the id of the store with a name, place or id; null if there is none. It searches the given stores and the
+     * volume's active ones.
      */
     static @Nullable Long id(String name, List<ArchiveStore> stores, ArchiveSettings settings) {
         for (ArchiveStore store : stores) {

@@ -19,7 +19,10 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 
-/** Runs a {@link RulesPreview} for {@code rules --dry-run}, and prints its result. A signal ends it after a batch. */
+/**
+ * Runs a {@link RulesPreview} for {@code rules --dry-run}, and prints its result. A signal stops it after the current
+ * batch.
+ */
 final class RulesDryRun {
     private final RulesPreview preview;
     private final Rules rules;
@@ -34,7 +37,7 @@ final class RulesDryRun {
         this.err = err;
     }
 
-    /** Returns the exit code. */
+    /** Runs the preview, prints it, and returns the exit code. */
     int run(ProgressOption progressOption) throws FsException, IOException {
         signals.install();
         boolean complete = false;
@@ -53,7 +56,7 @@ final class RulesDryRun {
                     + " whose inode or path could not be read");
         }
         if (!complete) {
-            err.println("rules: ended by a signal; the numbers are of the files that were read so far");
+            err.println("rules: ended by a signal; the numbers cover only the files that were read so far");
             return signals.exitCode();
         }
         for (int i = 0; i < rules.all().size(); i++) {

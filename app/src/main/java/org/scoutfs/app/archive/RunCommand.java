@@ -25,22 +25,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code scoutfs archive run}. */
+/** {@code scoutfs archive run}: runs the archive agent. */
 @Command(
         name = "run",
         description = {
-            "Archive changed files, release files by policy, and stage contents for programs that wait.",
-            "Run one agent on every mount of the volume. One of them archives and releases; each serves the programs"
-                    + " of its mount. An agent runs in the foreground until SIGTERM."
+            "Run the archive agent: archive changed files, release files by rules and settings, and"
+                    + " stage contents for programs that wait.",
+            "Run one agent on every mount of the volume. Only one of them archives and releases, but"
+                    + " each stages files for the programs on its own mount. Releasing removes archived"
+                    + " contents from the data device. An agent runs in the foreground until it gets SIGTERM."
         },
         footer = {
             "",
-            "The stores and settings are those of the volume, and the agent follows their changes: see 'scoutfs"
-                    + " archive store' and 'scoutfs archive settings'. An option overrides the setting of its name. The"
-                    + " volume learns the stores after --store, and stops using the learned ones that are left out.",
+            "The agent uses the stores and settings of the volume, and follows their changes: see"
+                    + " 'scoutfs archive store' and 'scoutfs archive settings'. An option overrides the setting"
+                    + " with the same name. Stores given with --store are added to the volume. If a later agent"
+                    + " leaves out a store that was added this way, the volume stops using it.",
             "",
-            "Spans of time: 90s, 1h30m, 30d, 2w. Without release-after and high-water only rules and users release"
-                    + " files: see 'scoutfs archive rules'.",
+            "Time spans are written as 90s, 1h30m, 30d or 2w. Without release-after and high-water,"
+                    + " files are released only by rules or on request: see 'scoutfs archive rules'.",
             "",
             "Examples:",
             "  scoutfs archive run -p /mnt/volume",
@@ -52,7 +55,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private static final int THREADS_MAX = 64;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Mixin
@@ -61,7 +64,9 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     @Mixin
     private PolicyOptions policy = new PolicyOptions();
 
-    @Option(names = "--stage-only", description = "Only stage contents for programs that wait.")
+    @Option(
+            names = "--stage-only",
+            description = "Only stage contents for programs that wait; do not archive or release.")
     private boolean stageOnly;
 
     @Option(
@@ -73,28 +78,30 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
 
     @Option(
             names = "--once",
-            description = "End when everything is archived and no program waits. No file waits to settle.")
+            description = "Exit when everything is archived and no program is waiting. Changed files are archived"
+                    + " at once, without the settle time.")
     private boolean once;
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "Say which files would be archived and released, and end.")
+            description = "Only list the files that would be archived and released, and exit.")
     private boolean dryRun;
 
     @Option(
             names = "--copies",
             paramLabel = "N",
             defaultValue = "32",
-            description = "Copy at most so many files into each store at the same time. The agent finds out how many"
-                    + " help. Default: ${DEFAULT-VALUE}.")
+            description = "Copy at most N files into each store at the same time. The agent uses fewer if more"
+                    + " bring no gain. Default: ${DEFAULT-VALUE}.")
     private int copies;
 
     @Option(
             names = "--stages",
             paramLabel = "N",
             defaultValue = "64",
-            description = "Stage at most so many files from each store for programs at the same time, and half as many"
-                    + " for requests. The agent finds out how many help. Default: ${DEFAULT-VALUE}.")
+            description = "Stage at most N files from each store at the same time for waiting programs, and half as"
+                    + " many for requests. The agent uses fewer if more bring no gain. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private int stages;
 
     @Option(
@@ -110,7 +117,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--poll-ms",
             paramLabel = "MS",
             defaultValue = "100",
-            description = "Poll for waiting programs after so many milliseconds. Default: ${DEFAULT-VALUE}.")
+            description = "Poll for waiting programs every MS milliseconds. Default: ${DEFAULT-VALUE}.")
     private long pollMs;
 
     @Option(
@@ -118,9 +125,8 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "1m",
-            description =
-                    "Save names and attributes in the store this often, so that the volume can be made anew from it. 0"
-                            + " means never. Default: ${DEFAULT-VALUE}.")
+            description = "Save a state of the catalog (names and attributes) in the store this often, so that the"
+                    + " volume can be restored from it. 0 means never. Default: ${DEFAULT-VALUE}.")
     private long catalogInterval;
 
     @Override

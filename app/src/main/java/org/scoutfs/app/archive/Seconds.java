@@ -2,5 +2,5 @@ package org.scoutfs.app.archive;
 
 import org.scoutfs.cli.value.TimeSpan;
 
-/** A {@link TimeSpan} in an option of the archive commands. */
+/** Converts a {@link TimeSpan} in an option of the archive commands to seconds. */
 public final class Seconds extends TimeSpan {}

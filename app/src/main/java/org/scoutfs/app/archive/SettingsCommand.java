@@ -21,17 +21,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive settings}. */
+/** {@code scoutfs archive settings}: shows or changes the archive settings of a volume. */
 @Command(
         name = "settings",
         description = {
             "Show or change when files are archived and released, and how much of the past is kept.",
-            "The volume keeps the settings, so the agents of all hosts follow them within seconds. An option of an"
-                    + " agent overrides the setting of its name."
+            "The volume keeps the settings, so the agents of all hosts follow them within seconds. An"
+                    + " option of an agent overrides the setting with the same name."
         },
         footer = {
             "",
-            "Spans of time: 90s, 1h30m, 30d, 2w.",
+            "Time spans are written as 90s, 1h30m, 30d or 2w.",
             "",
             "Examples:",
             "  scoutfs archive settings -p /mnt/volume",
@@ -49,11 +49,11 @@ final class SettingsCommand extends ListingCommand {
             names = "--keep-past",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Have prune keep deleted and overwritten files, and the states of the volume, for this time."
-                    + " Default: 1d.")
+            description = "Make prune keep deleted and overwritten files, and earlier states of the catalog, for"
+                    + " this long. Prune permanently deletes older ones. Default: 1d.")
     private @Nullable Long keepPast;
 
-    @Option(names = "--unset", paramLabel = "NAME", split = ",", description = "Give this setting its default again.")
+    @Option(names = "--unset", paramLabel = "NAME", split = ",", description = "Reset this setting to its default.")
     private List<String> unset = List.of();
 
     @Override
@@ -126,7 +126,7 @@ final class SettingsCommand extends ListingCommand {
             };
         }
 
-        /** Returns a time as the options take it. */
+        /** Formats seconds as a time span that the options accept, such as 1h30m. */
         private static String span(long seconds) {
             long[] units = {86_400, 3600, 60, 1};
             StringBuilder text = new StringBuilder();

@@ -6,13 +6,13 @@ import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
 
-/** An inode of a state, as {@code log} and {@code ls} show it. */
+/** Formats an inode from a state of the catalog for {@code log} and {@code ls}. */
 record ShownInode(InodeItem item, Stored stored) {
     private boolean isRegular() {
         return DirentType.REGULAR.isOf(item.mode());
     }
 
-    /** As {@code ls -l} shows it. */
+    /** Formats a file's type and mode as {@code ls -l} does. */
     static String mode(int mode) {
         char type = DirentType.ofMode(mode).map(ShownInode::letter).orElse('?');
         StringBuilder text = new StringBuilder().append(type);
@@ -44,7 +44,7 @@ record ShownInode(InodeItem item, Stored stored) {
         };
     }
 
-    /** Type and mode, owner, group, size, and the time of the last change of contents. */
+    /** Returns the columns for type and mode, owner, group, size, and the time of the last change of contents. */
     String attributes() {
         return "%s %5s %5s %12s  %s"
                 .formatted(
@@ -55,7 +55,7 @@ record ShownInode(InodeItem item, Stored stored) {
                         LogRow.time(item.mtime().seconds()));
     }
 
-    /** Empty if it is no regular file. */
+    /** Returns the column that says whether the contents are archived; empty for anything but a regular file. */
     String contents() {
         return !isRegular()
                 ? ""

@@ -20,15 +20,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive stage}. */
+/** {@code scoutfs archive stage}: writes the contents of released files back to the data device. */
 @Command(
         name = "stage",
         description = {
-            "Stage files from the archive before programs need them.",
-            "Without --store, any user can request files that they own or may read from the agent. Requests outlive"
-                    + " the command. The FILE - reads paths from standard input.",
-            "With --store or --all, only tape needs an agent. Cold copies are all ordered at once, and waited for. The"
-                    + " exit code is 1 if the archive lacks a part of a file, or a file does not fit."
+            "Write the contents of released files back to the data device before programs need them.",
+            "Without --store, any user can ask the agent to stage files that they own or may read."
+                    + " The requests stay even if the command is stopped. If FILE is -, paths are read from"
+                    + " standard input.",
+            "With --store or --all, the command stages the files itself, and needs an agent only for"
+                    + " tape. It orders all cold copies at once, and waits for them. The exit code is 1 if the"
+                    + " archive lacks a part of a file, or a file does not fit on the data device."
         },
         footer = {
             "",
@@ -48,8 +50,9 @@ public final class StageCommand extends FilesCommand {
 
     @Option(
             names = "--accept-older",
-            description = "If a file has changed since it was archived, stage its offline parts from that copy. If"
-                    + " something else than the agent has released it, it gets old bytes without an error.")
+            description = "If a file has changed since it was archived, stage its offline parts from that older"
+                    + " copy anyway. If something other than the agent released the file, it gets outdated"
+                    + " bytes without an error.")
     private boolean acceptOlder;
 
     @Override

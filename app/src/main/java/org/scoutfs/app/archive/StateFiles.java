@@ -30,14 +30,14 @@ import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
 
-/** The files of a {@link RestorePlan}, with their contents from the stores. One thread. */
+/** Provides the files of a {@link RestorePlan}, with their contents from the stores. Not thread-safe. */
 final class StateFiles implements EarlierFiles {
-    /** Contents are read ahead among so many names of a directory. */
+    /** The number of directory entries that form one batch for reading contents ahead. */
     private static final int WINDOW = 4096;
 
     private final RestorePlan plan;
 
-    /** Null while no file of a directory is being restored. */
+    /** The read-ahead for the current batch of files; null while no batch is being restored. */
     private @Nullable ContentsAhead ahead;
 
     StateFiles(RestorePlan plan) {
@@ -50,7 +50,7 @@ final class StateFiles implements EarlierFiles {
         if (chosen == null) {
             return null;
         }
-        // an unfilled file keeps its size, so that it fails instead of being made empty
+        // A file without archived contents keeps its size, so that its restore fails instead of creating an empty file.
         CatalogInode inode = chosen.outcome() == Outcome.UNFILLED
                 ? Objects.requireNonNull(plan.lookup().inode(ino))
                 : chosen.inode();
@@ -68,7 +68,7 @@ final class StateFiles implements EarlierFiles {
                 0,
                 0,
                 item.proj());
-        // where contents are is for the agent to say anew
+        // Records and marks are not restored, because the agent archives the new file afresh.
         List<Xattr> xattrs = ExpiredSum.removedFrom(ino, inode).xattrs().stream()
                 .filter(xattr -> !ContentsChoice.isRecord(xattr) && !Marks.isMark(xattr.name()))
                 .filter(xattr -> !NameText.decode(xattr.name()).equals(OfflineVersion.NAME))
@@ -90,7 +90,10 @@ final class StateFiles implements EarlierFiles {
         boolean _ = names(directory, files, names);
     }
 
-    /** Passes on some names that are no directories, empties their list, and returns whether to go on. */
+    /**
+     * Passes a batch of entries that are not directories to the visitor, and clears the list. Returns whether to
+     * continue.
+     */
     private boolean names(long directory, List<Entry> files, Names names) throws FsException, IOException {
         SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
         try {
@@ -99,7 +102,7 @@ final class StateFiles implements EarlierFiles {
                 Optional.ofNullable(plan.file(ino)).ifPresent(file -> chosen.put(ino, file));
             }
         } catch (FsException | IOException e) {
-            // That file fails in its turn, and the others go on.
+            // The error recurs when that file is restored, and the other files are still restored.
         }
         try (ContentsAhead contents = new ContentsAhead(plan.stores(), chosen)) {
             ahead = contents;
@@ -127,7 +130,7 @@ final class StateFiles implements EarlierFiles {
             throw new DamagedObjectException(
                     chosen.outcome() == Outcome.ABSENT
                             ? chosen.outcome().text()
-                            : "it was not archived yet in that state; try a later one");
+                            : "it was not archived yet in that state; try a later time with --at");
         }
         StoredBytes stored = new StoredBytes(plan.stores(), chosen, ahead == null ? null : ahead.take(ino));
         return new Bytes() {

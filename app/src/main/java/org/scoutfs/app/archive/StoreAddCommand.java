@@ -26,15 +26,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive store add}. */
+/** {@code scoutfs archive store add}: creates a store if necessary, and adds it to a volume. */
 @Command(
         name = "add",
         description = {
-            "Give a volume a store under a name.",
-            "An empty directory or bucket becomes a new store, and the agents copy all files into it. The place has to"
-                    + " be the same on all hosts. Its options are kept with it, but no credentials.",
-            "If the place has a store of this volume already, the volume takes that one: also to rename it, to note"
-                    + " its new place or options, or to take it back after retire or lose."
+            "Add a store to a volume, under a name.",
+            "An empty directory or bucket becomes a new store, and the agents copy all files into it."
+                    + " PLACE must be the same on all hosts. The volume saves the options of the store, but no"
+                    + " credentials.",
+            "If PLACE already holds a store of this volume, that store is used. In this way you can"
+                    + " rename a store, record its new place or options, or take it back after retire or lose."
         },
         footer = {
             "",
@@ -49,7 +50,8 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
     @Parameters(
             index = "0",
             paramLabel = "NAME",
-            description = "Call it so in commands and rules: up to 32 letters, digits, dots, dashes and underscores.")
+            description = "The name of the store in commands and rules: up to 32 letters, digits, dots, dashes and"
+                    + " underscores.")
     private String name = "";
 
     @Parameters(index = "1", paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PREFIX.")
@@ -127,12 +129,15 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             ArchiveTarget.requireOutside(stores.volume(), directory);
         }
         if (store.recordName().equals(ArchiveStore.RECORD)) {
-            // This refuses a second store of version 1 or 2.
+            // Opening all stores together refuses a second store of store version 1 or 2.
             stores.open(with(settings, store.id(), store.location(), 0)).close();
         }
     }
 
-    /** Two stores in one tree would count as two copies, and be lost together. */
+    /**
+     * Throws if a place is inside another store, or contains one. Two stores in one tree would count as two copies, but
+     * be lost together.
+     */
     private void requireApart(ArchiveSettings settings, String place, Host host) throws FsException, IOException {
         for (KnownStore other : settings.stores()) {
             String known = Storages.withoutOptions(other.place());
@@ -141,7 +146,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 throw new FsException(
                         Errno.EINVAL,
                         "that place and the store " + other.shown() + " lie one within the other",
-                        new Advice("name a place of its own"));
+                        new Advice("name a directory or bucket prefix that is separate from the other stores"));
             }
         }
     }
@@ -165,15 +170,18 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         return Storages.withoutOptions(place);
     }
 
-    /** An empty place of a store in use is mostly the mount point of a file system that is not mounted. */
+    /**
+     * Throws if another store has this name, or is expected at this place. If the place of a store in use is empty, its
+     * file system is usually just not mounted.
+     */
     private void requireFree(ArchiveSettings settings, long id, String place) throws FsException {
         for (KnownStore other : settings.stores()) {
             if (other.id() != id && other.state().isUsable() && other.isCalled(place)) {
                 throw new FsException(
                         Errno.EEXIST,
                         "the store " + other.shown() + " should be in that place, and is not",
-                        new Advice("mount it; if it is gone, run 'scoutfs archive store lose " + other.name()
-                                + "' first"));
+                        new Advice("mount its file system; if the store is gone, run 'scoutfs archive store lose "
+                                + other.name() + "' first"));
             }
             if (other.id() != id && other.name().equals(name)) {
                 throw new FsException(

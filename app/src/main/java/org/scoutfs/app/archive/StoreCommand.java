@@ -3,11 +3,11 @@ package org.scoutfs.app.archive;
 import org.scoutfs.cli.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 
-/** {@code scoutfs archive store}. */
+/** {@code scoutfs archive store}: the parent of the commands that manage a volume's stores. */
 @Command(
         name = "store",
         description = {
-            "Add, list, limit, retire and give up the stores of a volume.",
+            "Add, list, configure, retire and give up the stores of a volume.",
             "The volume knows its stores, so other commands need no --store. Agents follow a change within seconds."
         },
         footer = {

@@ -16,18 +16,20 @@ import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code scoutfs archive store list}. */
+/** {@code scoutfs archive store list}: lists the stores of a volume with their states. */
 @Command(
         name = "list",
-        description = {"List the stores of a volume, and the files that only a store has which it no longer uses."},
+        description = {
+            "List the stores of a volume, and the files whose contents are only in a store that it no" + " longer uses."
+        },
         footer = {
             "",
             "States:",
-            "  active    it gets copies",
+            "  active    files are archived into it",
             "  retiring  it is only read; 'retire' has not ended",
-            "  retired   another store has all that it had",
-            "  lost      it was given up",
-            "  omitted   an agent was started with other stores after --store",
+            "  retired   another store has everything that it had",
+            "  lost      it was given up with 'lose'",
+            "  omitted   an agent was started with --store options that left it out",
             "",
             "Example:",
             "  scoutfs archive store list -p /mnt/volume"
@@ -74,7 +76,10 @@ final class StoreListCommand extends ListingCommand {
         }
     }
 
-    /** Adds the files that only unused stores have. Returns false if the volume has no such stores. */
+    /**
+     * Adds the files whose contents are only in stores that are no longer used. Returns false if the volume has no such
+     * stores.
+     */
     static boolean addStranded(Volume volume, ArchiveSettings settings, NamedValues values) throws FsException {
         StrandedFiles found = StrandedFiles.read(volume, settings);
         if (found == null) {

@@ -19,27 +19,28 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive store lose}. */
+/** {@code scoutfs archive store lose}: declares a store lost, so that its copies no longer count. */
 @Command(
         name = "lose",
         description = {
-            "Give up a store that is gone or destroyed.",
-            "Its copies no longer count, and no file waits for it. The agents copy the files of its rules into all"
-                    + " other stores. A released file that only this store had gives readers an error, and 'scoutfs"
-                    + " status' names it.",
-            "Nothing is deleted: 'scoutfs archive store add' takes the store back."
+            "Give up a store that is gone or destroyed. Released files that only this store had"
+                    + " become unreadable.",
+            "The store's copies no longer count, and no file waits for it. Files that a rule sent to"
+                    + " this store are copied into all other stores instead. Reading a released file that only"
+                    + " this store had fails with an error, and 'scoutfs status' lists the file.",
+            "Nothing in the store is deleted: 'scoutfs archive store add' takes it back."
         },
         footer = {"", "Example:", "  scoutfs archive store lose -p /mnt/volume cold"})
 final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
     private VolumePath mount = new VolumePath();
 
-    @Parameters(paramLabel = "STORE", description = "Its name or its place.")
+    @Parameters(paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
     private String name = "";
 
     @Option(
             names = {"-f", "--force"},
-            description = "Give it up although it answers.")
+            description = "Give up the store even though it still answers.")
     private boolean force;
 
     @Override
@@ -76,8 +77,8 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
                 throw new FsException(
                         Errno.EBUSY,
                         "the store " + known.shown() + " answers",
-                        new Advice(
-                                "'scoutfs archive store retire' saves what only it has; --force gives it up as it is"));
+                        new Advice("'scoutfs archive store retire' saves what only it has; --force gives it up without"
+                                + " saving anything"));
             }
         }
     }

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 
 /** The option {@code --store}, with the options for buckets. */
 public final class StoreOptions {
-    /** Once a store is open, a command waits so long for the others. */
+    /** How long a command waits for the other stores to open once the first one is open. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Option(
@@ -40,12 +40,12 @@ public final class StoreOptions {
     @Mixin
     private S3Options buckets = new S3Options();
 
-    /** Whether none was named. */
+    /** Returns whether no store was given. */
     public boolean isEmpty() {
         return stores.isEmpty();
     }
 
-    /** Returns them as the user named them, for a command that needs at least one. */
+    /** Returns the stores as the user gave them. Throws a usage error if there are none. */
     List<String> names() {
         if (stores.isEmpty()) {
             throw new MissingParameterException(
@@ -54,7 +54,7 @@ public final class StoreOptions {
         return stores;
     }
 
-    /** Whether only a volume can say what one of them means. */
+    /** Returns whether any store was given by its name, which only a volume can resolve to a place. */
     boolean hasNames() {
         return stores.stream().anyMatch(StoreOptions::isName);
     }
@@ -63,7 +63,7 @@ public final class StoreOptions {
         return KnownStore.NAME.matcher(store).matches() && !Files.isDirectory(NameText.path(store));
     }
 
-    /** Lets buckets be opened with the credentials of the agent of a mount. */
+    /** Makes buckets use the credentials of the agent for a mount. */
     void forMount(String mountPath) {
         buckets.forMount(ArchiveTarget.mountPoint(mountPath));
     }
@@ -81,8 +81,9 @@ public final class StoreOptions {
     }
 
     /**
-     * Returns the places of the named stores, as other hosts can open them. A name, or a bucket without options, means
-     * what the volume knows. A directory of that name in the working directory counts only if it holds a store.
+     * Returns the places of the given stores, in a form that other hosts can open too. A name, or a bucket without
+     * options, is looked up in the volume's settings. A directory with that name in the working directory is used only
+     * if it holds a store.
      */
     List<String> places(ArchiveSettings settings) {
         List<String> places = new ArrayList<>();
@@ -94,22 +95,22 @@ public final class StoreOptions {
             try {
                 places.add(known == null ? Storages.fullPlace(store, buckets) : known.place());
             } catch (IOException e) {
-                // Opening it says what is wrong.
+                // The error is reported later, when the store is opened.
                 places.add(store);
             }
         }
         return places;
     }
 
-    /** Opens the named stores. The caller may have it open more. */
+    /** Opens the given stores. The caller can use the result to open further ones. */
     StoreOpener openNamed(Host host, ArchiveSettings settings) throws FsException, IOException {
         return new StoreOpener(opener(host), host, OPEN_NANOS).openNamed(places(settings), settings);
     }
 
     /**
-     * Opens the named stores, or else those of a volume. Some or all may be missing.
+     * Opens the given stores or, if none were given, those of a volume. Some or all may be missing.
      *
-     * @param withOthers whether the stores of the volume are opened beside the named ones
+     * @param withOthers whether to open the volume's other stores in addition to the given ones
      */
     StoreSet open(Host host, ArchiveSettings settings, boolean withOthers) throws FsException, IOException {
         StoreOpener opener = openNamed(host, settings);

@@ -28,20 +28,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive store retire}. */
+/** {@code scoutfs archive store retire}: copies a store into its heir, so that it can be switched off. */
 @Command(
         name = "retire",
         description = {
-            "Copy all that a store has into another one, so that it can be switched off.",
-            "That includes the earlier states, with the deleted and overwritten files that they keep. The store gets"
-                    + " no more copies from the start, and the files of its rules go to all other stores. Agents run"
-                    + " meanwhile.",
-            "Nothing is deleted. If the command is interrupted, repeat it: it goes on where it was."
+            "Copy everything that is needed from a store into another one, so that the first can be" + " switched off.",
+            "This includes the earlier states of the catalog, with the deleted and overwritten files"
+                    + " that they keep. As soon as the command starts, the store gets no more copies, and files"
+                    + " that a rule sent to it go to all other stores. Agents may keep running.",
+            "Nothing is deleted. If the command is interrupted, repeat it: it resumes where it" + " stopped."
         },
         footer = {
             "",
-            "Ends with 1 if copies are damaged. Repair them and repeat the command, or give them up with 'scoutfs"
-                    + " archive store lose --force'.",
+            "The exit code is 1 if copies are damaged. Repair them and repeat the command, or give"
+                    + " them up with 'scoutfs archive store lose --force'.",
             "",
             "Example:",
             "  scoutfs archive store add -p /mnt/volume new /mnt/new",
@@ -51,7 +51,7 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
     @Mixin
     private VolumePath mount = new VolumePath();
 
-    @Parameters(paramLabel = "STORE", description = "Its name or its place.")
+    @Parameters(paramLabel = "STORE", description = "The name of the store to retire, or its directory or bucket.")
     private String name = "";
 
     @Option(
@@ -66,11 +66,11 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
         try (Host host = Host.system();
                 VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
             KnownStore known = stores.find(name);
-            // A store that was omitted or lost is opened, too.
+            // The store is treated as retiring here, so that it is opened even if it was omitted or lost.
             ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
             try (StoreSet opened = stores.open(settings)) {
                 if (known.state() == KnownStore.State.RETIRED) {
-                    // The last run may have ended before this step.
+                    // The previous run may have been interrupted before it took the store away from the volume.
                     ArchiveStore retired = opened.store(known.id());
                     if (retired != null) {
                         Handover.toNoVolume(stores.volume(), retired);
@@ -113,12 +113,15 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                     Errno.ENOENT,
                     "the store " + known.shown() + " cannot be opened: "
                             + Reason.of(Objects.requireNonNull(opened.whyMissing(known.id()))),
-                    new Advice("bring it back; if it is gone, use 'scoutfs archive store lose'"));
+                    new Advice("make it available again; if it is gone, use 'scoutfs archive store lose'"));
         }
         return store;
     }
 
-    /** An earlier run has chosen the heir already. */
+    /**
+     * Returns the heir: the store given with --to, else the one that an earlier run chose, else the active directory or
+     * bucket that was added last.
+     */
     private ArchiveStore heir(VolumeStores stores, StoreSet opened, KnownStore retiring) throws FsException {
         KnownStore earlier = opened.settings().store(retiring.heir());
         List<KnownStore> candidates = to != null

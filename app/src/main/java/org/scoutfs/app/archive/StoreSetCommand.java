@@ -19,13 +19,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive store set}. */
+/** {@code scoutfs archive store set}: shows or changes the traffic limits and the release check of a store. */
 @Command(
         name = "set",
         description = {
-            "Show or change the limits on the traffic with a store.",
-            "A limit holds for each agent and each command by itself. Running agents follow a change within seconds."
-                    + " Programs that wait for their files go first."
+            "Show or change the traffic limits and the release check of a store.",
+            "A limit applies separately to each agent and each command. Running agents follow a"
+                    + " change within seconds. Programs that wait for their files have priority."
         },
         footer = {
             "",
@@ -41,28 +41,28 @@ final class StoreSetCommand extends ListingCommand {
     @Mixin
     private VolumePath mount = new VolumePath();
 
-    @Parameters(paramLabel = "STORE", description = "Its name or its place.")
+    @Parameters(paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
     private String name = "";
 
     @Option(
             names = "--upload-limit",
             paramLabel = "BYTES",
             converter = ByteSizes.SizeConverter.class,
-            description = "Send at most so many bytes of contents in a second: 1M or more, or 0 for no limit.")
+            description = "Upload at most BYTES of contents per second: 1M or more, or 0 for no limit.")
     private @Nullable Long up;
 
     @Option(
             names = "--download-limit",
             paramLabel = "BYTES",
             converter = ByteSizes.SizeConverter.class,
-            description = "Fetch at most so many bytes of contents in a second: 1M or more, or 0 for no limit.")
+            description = "Download at most BYTES of contents per second: 1M or more, or 0 for no limit.")
     private @Nullable Long down;
 
     @Option(
             names = "--release-check",
             paramLabel = "HOW",
-            description = "How a copy in a bucket is checked before its file is released. 'read' downloads it, and is"
-                    + " the default. 'checksum' accepts the server's word that it is unchanged.")
+            description = "How a copy in a bucket is checked before its file is released. 'read', the default,"
+                    + " downloads the copy. 'checksum' trusts the server's checksum that it is unchanged.")
     private @Nullable String check;
 
     @Override

@@ -21,17 +21,18 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
 /**
- * Gives stores to a restored volume, unless their own is alive: it is mounted on this host, an agent has a store's
- * lock, or a catalog gets a new state during the restore. A mount of another host without an agent cannot be seen.
+ * Gives stores to a restored volume, unless their current volume is still alive. It counts as alive if it is mounted on
+ * this host, if an agent holds a store's lock, or if a catalog gets a new state during the restore. A mount without an
+ * agent on another host cannot be detected.
  */
 final class StoreTakeover {
     private final Host host;
     private final List<ArchiveStore> stores;
 
-    /** The number of the latest state of each store, when the restore began. */
+    /** The number of each store's latest state when the restore began. */
     private final Map<ArchiveStore, Integer> latest = new HashMap<>();
 
-    /** @throws FsException EBUSY if the volume is alive */
+    /** @throws FsException EBUSY if the volume that owns the stores is still alive */
     StoreTakeover(Host host, List<ArchiveStore> stores) throws FsException, InterruptedException {
         this.host = host;
         this.stores = List.copyOf(stores);
@@ -39,7 +40,11 @@ final class StoreTakeover {
                 + " stop its agents and unmount it first");
     }
 
-    /** @return the stores of which that is not known, and why */
+    /**
+     * Throws EBUSY if the volume that owns any of the stores is still alive.
+     *
+     * @return the stores that could not be checked, with the reasons
+     */
     private Map<ArchiveStore, IOException> requireLost(String advice) throws FsException, InterruptedException {
         Map<ArchiveStore, IOException> unknown = new HashMap<>();
         List<MountFacts> mounts = MountFacts.all(MountFacts.RUN);
@@ -65,7 +70,8 @@ final class StoreTakeover {
                 return "the volume of " + store.location() + " is mounted on this host as " + mount.ident()
                         + ", whose daemon is slow or hangs";
             }
-            // a daemon answers for a moment after its volume was unmounted
+            // The mount table is checked too, because a daemon still answers for a moment after its volume was
+            // unmounted.
             if (mount.fsid().equals(HexFormat.of().toHexDigits(store.fsid()))
                     && LocalMounts.at(NameText.path(mount.mountPoint())) != null) {
                 return "the volume of " + store.location() + " is mounted at " + mount.mountPoint();
@@ -79,9 +85,11 @@ final class StoreTakeover {
     }
 
     /**
-     * @param state that the volume was made of
-     * @param remarks gets a sentence for each store that cannot be written
-     * @throws FsException EBUSY if their volume is alive now
+     * Gives the stores to the restored volume.
+     *
+     * @param state the state from which the volume was restored
+     * @param remarks receives a message for each store that cannot be written
+     * @throws FsException EBUSY if the former volume is alive now
      */
     void give(CatalogState state, long fsid, Consumer<String> remarks) throws FsException, InterruptedException {
         Map<ArchiveStore, IOException> failed = requireLost("the stores stay with it, and the new volume can only stage"

@@ -25,10 +25,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The stores of a command that needs no mount: those after {@code --store}, or else those of a mounted volume. */
+/**
+ * Selects the stores for a command that needs no mount: those given with {@code --store}, or else those of a mounted
+ * volume.
+ */
 public final class StoresOrVolume {
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
     @Mixin
@@ -42,7 +45,7 @@ public final class StoresOrVolume {
 
     private String usualVolume = new VolumePath().get();
 
-    /** Whether neither a store nor a volume was named. */
+    /** Returns whether neither a store nor a volume was given. */
     public boolean isEmpty() {
         return stores.isEmpty() && volume == null;
     }
@@ -51,7 +54,10 @@ public final class StoresOrVolume {
         return stores;
     }
 
-    /** Lets the volume of a path count if the user names nothing, and if there is one. */
+    /**
+     * Makes the volume that contains a path the default, for the case that the user names none. Does nothing if the
+     * path is not on a volume.
+     */
     public void assumeVolume(String path) {
         try (Volume _ = new MountedVolume(path)) {
             usualVolume = path;
@@ -60,7 +66,10 @@ public final class StoresOrVolume {
         }
     }
 
-    /** Returns {@link ArchiveSettings#NONE} if the named stores say all. */
+    /**
+     * Returns the settings of the volume; {@link ArchiveSettings#NONE} if stores were given, and no volume is needed or
+     * available to resolve them.
+     */
     ArchiveSettings settings() throws FsException {
         if (volume == null && !stores.isEmpty() && !stores.hasNames()) {
             return ArchiveSettings.NONE;
@@ -86,7 +95,7 @@ public final class StoresOrVolume {
         return settings;
     }
 
-    /** Catalogs, with the places that were opened for them. */
+    /** Open catalogs, with the storages that must be closed after their use. */
     record OpenCatalogs(Catalogs catalogs, List<ObjectStorage> places) implements AutoCloseable {
         @Override
         public void close() {
@@ -94,7 +103,7 @@ public final class StoresOrVolume {
         }
     }
 
-    /** Opens the catalogs, and nothing else. */
+    /** Opens only the catalogs of the stores, not their contents. */
     OpenCatalogs catalogs(Host host, Consumer<String> remarks) throws FsException {
         List<ObjectStorage> opened = new ArrayList<>();
         ArchiveSettings settings = settings();
@@ -116,7 +125,7 @@ public final class StoresOrVolume {
         return new OpenCatalogs(catalogs, opened);
     }
 
-    /** Opens the named stores, which have to be tape stores, or else the tape stores of the volume. */
+    /** Opens the given stores, which must be tape stores, or else the tape stores of the volume. */
     public List<ArchiveStore> openTapes(Host host) throws FsException, IOException {
         StoreSet all = stores.open(host, settings(), false);
         List<ArchiveStore> tapes = all.all().stream().filter(TapeStores::is).toList();
@@ -126,7 +135,7 @@ public final class StoresOrVolume {
                     all.close();
                     throw new FsException(
                             Errno.EINVAL,
-                            store.location() + " is no tape store: 'scoutfs archive store add --tape' makes one");
+                            store.location() + " is no tape store: 'scoutfs archive store add --tape' creates one");
                 }
             }
         }
@@ -134,7 +143,7 @@ public final class StoresOrVolume {
         return tapes;
     }
 
-    /** As {@link #openTapes}, for a command that takes one store. */
+    /** Opens a tape store like {@link #openTapes}, for a command that takes exactly one. */
     public ArchiveStore openTape(Host host) throws FsException, IOException {
         List<ArchiveStore> tapes = !stores.isEmpty() && stores.names().size() > 1 ? List.of() : openTapes(host);
         if (tapes.size() != 1) {

@@ -18,13 +18,16 @@ import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
-/** The regular files below a directory of a volume, thousands with one call to the mount. One walk, one thread. */
+/**
+ * Visits the regular files below a directory of a volume, fetching thousands with each call to the mount. Each instance
+ * does one walk. Not thread-safe.
+ */
 final class SurveyedFiles {
     private static final long ANSWER_BYTES = 1 << 20;
 
     private final FilesCommand.Action action;
     private final Consumer<String> problems;
-    /** The directories on the way, the innermost first. */
+    /** The paths of the directories that the walk is in, the innermost first. */
     private final Deque<String> directories = new ArrayDeque<>();
 
     SurveyedFiles(FilesCommand.Action action, Consumer<String> problems) {
@@ -32,7 +35,11 @@ final class SurveyedFiles {
         this.problems = problems;
     }
 
-    /** @return false if nothing was visited, since the tree has to be walked with plain calls */
+    /**
+     * Visits the files below a directory.
+     *
+     * @return false if nothing was visited, and the caller must walk the tree with ordinary system calls
+     */
     boolean walk(Path top) throws FsException, IOException, InterruptedException {
         IoctlFile directory;
         try {
@@ -50,7 +57,7 @@ final class SurveyedFiles {
         }
     }
 
-    /** A survey leaves those out silently. */
+    /** Returns whether anything is mounted below a directory. A survey would silently skip such mounts. */
     private static boolean hasMountsBelow(Path top) throws IOException {
         return MountTable.read().entries().stream()
                 .anyMatch(mount ->
@@ -58,11 +65,11 @@ final class SurveyedFiles {
     }
 
     private boolean walk(IoctlFile directory, MemorySegment out) throws FsException, IOException, InterruptedException {
-        MemorySegment place = BulkOrder.start(new byte[0]);
-        for (boolean first = true; place.byteSize() > 0; first = false) {
+        MemorySegment position = BulkOrder.start(new byte[0]);
+        for (boolean first = true; position.byteSize() > 0; first = false) {
             try (Arena arena = Arena.ofConfined()) {
                 directory.bulk(
-                        BulkOrder.SURVEY, arena.allocate(place.byteSize()).copyFrom(place), out);
+                        BulkOrder.SURVEY, arena.allocate(position.byteSize()).copyFrom(position), out);
             } catch (FsException e) {
                 if (!first) {
                     cannotList(directories.getLast(), e.errno());
@@ -73,7 +80,7 @@ final class SurveyedFiles {
             for (BulkEntry entry : answer.entries()) {
                 visit(entry);
             }
-            place = answer.next();
+            position = answer.next();
         }
         return true;
     }

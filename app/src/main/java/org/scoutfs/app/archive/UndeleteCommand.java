@@ -35,23 +35,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive undelete}. */
+/** {@code scoutfs archive undelete}: restores the caller's own files through the agent. */
 @Command(
         name = "undelete",
         exitCodeList = {
             "1:The command failed for some names.",
-            "3:All is restored but names that exist, differ and were kept.",
-            "130:SIGINT has ended it. The same command goes on from there.",
-            "143:SIGTERM has ended it. The same command goes on from there."
+            "3:Everything was restored, except where a different file already exists under the name" + " and was kept.",
+            "130:SIGINT has stopped the command. Repeat it to resume.",
+            "143:SIGTERM has stopped the command. Repeat it to resume."
         },
         description = {
-            "Restore your own files and directories from the archive, as they last were.",
-            "It needs neither root nor the store, but an archive agent on this host. Nothing that exists is replaced."
+            "Restore your own files and directories from the archive, as they were last archived.",
+            "It needs neither root nor access to the store, but an archive agent must run on this"
+                    + " host. It never replaces an existing file."
         },
         footer = {
             "",
-            "A directory comes back with the names that it had last. For files that were removed before it, use --at;"
-                    + " 'scoutfs archive deleted' shows the times. Devices and files of other users are left out.",
+            "A directory is restored with the entries that it had last. For files that were removed"
+                    + " from it earlier, use --at; 'scoutfs archive deleted' shows the times. Device files and"
+                    + " the files of other users are left out.",
             "",
             "Examples:",
             "  scoutfs archive undelete report.txt",
@@ -59,12 +61,12 @@ import picocli.CommandLine.Option;
         })
 final class UndeleteCommand extends RestoringCommand {
     /**
-     * An attribute of a directory that is still being filled: the time of its state. The catalog soon has the partial
-     * directory as the last one of that name, and the next run must not take that.
+     * The attribute on a directory whose undelete is incomplete. It holds the time of the state that is being restored.
+     * Without it, a repeated run would pick the latest state, which soon has the partly restored directory.
      */
     static final String UNFINISHED = "user.scoutfs.undelete";
 
-    /** Further files are waited for one at a time. */
+    /** The maximum number of cold files that are postponed. Further ones are waited for one at a time. */
     private static final int MAX_COLD_FILES = 100_000;
 
     private static final int OWNER_READ_WRITE = 0600;
@@ -76,14 +78,21 @@ final class UndeleteCommand extends RestoringCommand {
             names = "--at",
             paramLabel = "TIME",
             converter = Moment.class,
-            description = "Use the last state up to this time that has the file, such as 2026-03-01 18:30, or 3h for"
-                    + " three hours ago. Default: the last state that has it with contents.")
+            description = "Use the last state of the catalog up to this time that has the file. Give a time such as"
+                    + " 2026-03-01 18:30, or 3h for three hours ago. Default: the last state that has the file"
+                    + " with its contents.")
     private Moment.@Nullable At at;
 
-    @Option(names = "--into", paramLabel = "DIR", description = "Make the copies in this directory instead.")
+    @Option(
+            names = "--into",
+            paramLabel = "DIR",
+            description = "Restore into this directory, instead of to the original paths.")
     private @Nullable String into;
 
-    /** Files whose restores from cold storage are ordered. They come last, so that all these run at once. */
+    /**
+     * The files whose restore from cold storage was ordered. They are undeleted last, so that all these restores run in
+     * parallel.
+     */
     private final List<String> cold = new ArrayList<>();
 
     @Override
@@ -101,14 +110,19 @@ final class UndeleteCommand extends RestoringCommand {
         }
     }
 
-    /** @return whether to go on */
+    /**
+     * Undeletes one path, and reports a failure.
+     *
+     * @return whether to continue with the next path
+     */
     private boolean undelete(String given, long latest, boolean mayDefer, AgentQuestions questions, HostClock clock)
             throws FsException {
         try {
             UserPath path = UserPath.of(given);
             Path name = path.path().getFileName();
             if (name == null) {
-                throw new FsException(Errno.EINVAL, "name what is in it");
+                throw new FsException(
+                        Errno.EINVAL, "the root directory cannot be undeleted: name the files or directories in it");
             }
             Path target = into == null ? path.path() : NameText.path(into).resolve(name);
             long time = at == null ? unfinished(target) : latest;
@@ -139,7 +153,7 @@ final class UndeleteCommand extends RestoringCommand {
             if (e.errno() == Errno.ENXIO) {
                 throw e;
             }
-            // ENOTTY would bring the advice to use cp
+            // ENOTTY is replaced, because it would add the advice to use cp.
             Errno errno = e.errno() == Errno.ENOTTY ? Errno.EOPNOTSUPP : e.errno();
             failed(given, errno, Reason.of(e).equals(e.errno().text()) ? "" : Reason.of(e));
         } catch (IOException e) {
@@ -148,7 +162,10 @@ final class UndeleteCommand extends RestoringCommand {
         return !isStopped();
     }
 
-    /** Orders the restore of a single file that is. */
+    /**
+     * Returns whether the path is a single file whose contents are in cold storage. If so, their restore has been
+     * ordered.
+     */
     private static boolean isCold(HistoryQuestions agent, Found found, Path target) throws FsException, IOException {
         EarlierFile file = found.way().getLast();
         InodeItem item = file.inode().item();
@@ -199,7 +216,10 @@ final class UndeleteCommand extends RestoringCommand {
         }
     }
 
-    /** After {@code rm dir/*} the last state of the directory is empty, and the user wants an earlier one. */
+    /**
+     * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, the
+     * directory's last state is empty, and the user wants an earlier one.
+     */
     private void tellOfEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
         LongSummaryStatistics times = new LongSummaryStatistics();
         try {
@@ -210,7 +230,7 @@ final class UndeleteCommand extends RestoringCommand {
                 return !isStopped();
             });
         } catch (FsException | IOException e) {
-            // An agent of an earlier release cannot list them.
+            // An older agent cannot list deleted files.
             remark("for files that were removed from '" + path + "' earlier, use --at; 'scoutfs archive log' shows when"
                     + " it has changed");
             return;
@@ -236,7 +256,10 @@ final class UndeleteCommand extends RestoringCommand {
                 NameText.of(directory), OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY | OpenFlags.O_NOFOLLOW);
     }
 
-    /** The time of the state from which an earlier run has begun to fill a directory, else the end of time. */
+    /**
+     * Returns the time of the state from which an earlier run began to fill a directory; {@link Long#MAX_VALUE} if
+     * there is none.
+     */
     private static long unfinished(Path target) {
         try (IoctlFile directory = open(target)) {
             String seconds = FileCalls.getXattr(directory, UNFINISHED);
@@ -246,11 +269,15 @@ final class UndeleteCommand extends RestoringCommand {
         }
     }
 
-    /** @param made whether this run has made the directory */
+    /**
+     * Removes the attribute {@link #UNFINISHED} from a directory that is complete.
+     *
+     * @param made whether this run has created the directory
+     */
     private static void finish(Path target, boolean made) {
         try {
             if ((made || unfinished(target) != Long.MAX_VALUE) && !removeMark(target)) {
-                // Even its owner needs permission to read and write it.
+                // Even the owner needs read and write permission to remove the attribute.
                 int mode = (Integer) Files.getAttribute(target, "unix:mode") & Modes.PERMISSIONS;
                 Files.setAttribute(target, "unix:mode", mode | OWNER_READ_WRITE);
                 try {
@@ -260,11 +287,12 @@ final class UndeleteCommand extends RestoringCommand {
                 }
             }
         } catch (FsException | IOException e) {
-            // It could not be made, or it is another user's. Then a later run needs --at for a later state.
+            // The directory could not be created, or belongs to another user. A later run then needs --at to get a
+            // later state.
         }
     }
 
-    /** Returns false if the mode of the directory forbids it. */
+    /** Removes the attribute {@link #UNFINISHED}. Returns false if the directory's mode forbids that. */
     private static boolean removeMark(Path target) throws FsException {
         try (IoctlFile directory = open(target)) {
             FileCalls.removeXattr(directory, UNFINISHED);

@@ -20,23 +20,26 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
- * A path on a mount, of which the last names may be gone. The agent is asked on the nearest directory above it that
- * exists. If that has no such past, as when it was removed and made again, the directories above it are tried.
+ * A path on a mount whose last names may no longer exist. The agent is asked about it on the nearest parent directory
+ * that exists. If the past of that directory lacks the path, as when it was removed and recreated, the directories
+ * above it are tried.
  */
 final class UserPath {
     private final String given;
 
-    /** Without symbolic links before its last name. */
+    /** The absolute path, with all symbolic links before its last name resolved. */
     private final Path path;
 
-    /** The nearest directory above it that exists. */
+    /** The nearest parent directory that exists. */
     private final Path existing;
 
-    /** What a command asks on one directory. */
+    /** The questions that a command asks the agent on one directory. */
     @FunctionalInterface
     interface Use {
         /**
-         * @param names from the directory to the path
+         * Asks the agent about the path.
+         *
+         * @param names the names from the directory to the path
          * @return false if the agent knows no such path
          */
         boolean on(HistoryQuestions agent, List<byte[]> names) throws FsException, IOException;
@@ -72,7 +75,7 @@ final class UserPath {
                 given, whole, whole.equals(existing) ? Objects.requireNonNullElse(whole.getParent(), whole) : existing);
     }
 
-    /** As {@link #of}, but a symbolic link to a directory stands for that directory. */
+    /** Resolves a path like {@link #of}, but follows a symbolic link to a directory in its last name. */
     static UserPath ofDirectory(String given) throws FsException, IOException {
         UserPath named = of(given);
         UserPath followed = Files.isDirectory(named.path) ? of(given + "/.") : named;
@@ -91,12 +94,16 @@ final class UserPath {
         return existing;
     }
 
-    /** How many of its last names are not directories that exist, its own among them. */
+    /** Returns the number of names below the nearest existing parent directory, including the path's own name. */
     int namesBelowExisting() {
         return path.getNameCount() - existing.getNameCount();
     }
 
-    /** @return whether the agent knew the path on some directory */
+    /**
+     * Asks the agent on one directory after another, until it knows the path.
+     *
+     * @return whether the agent knew the path on any directory
+     */
     boolean ask(AgentQuestions questions, Use use) throws FsException, IOException {
         return ask(questions, directories(), use);
     }
@@ -130,13 +137,13 @@ final class UserPath {
     /** Receives deleted files. */
     @FunctionalInterface
     interface DeletedFiles {
-        /** Gets one answer of the agent, which may have no files. Returns whether to go on. */
+        /** Receives one page from the agent, which may be empty. Returns whether to continue. */
         boolean page(List<DeletedFile> files);
     }
 
     /**
-     * Finds the user's deleted files at and below this path, but for those whose paths exist again. It asks on the path
-     * itself and on each directory above it, because any of them may have been removed and made again.
+     * Finds the user's deleted files at and below this path, except those whose paths exist again. It asks on the path
+     * itself and on each directory above it, because any of them may have been removed and recreated.
      */
     void findDeleted(AgentQuestions questions, DeletedFiles to) throws FsException, IOException {
         List<Path> nearestFirst = directories().stream()
@@ -166,7 +173,7 @@ final class UserPath {
         return !Files.exists(NameText.path(below(NameText.of(path), file)), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Returns the path of a file that {@link #findDeleted} has found, beginning as the user has typed it. */
+    /** Returns the path of a file that {@link #findDeleted} has found, starting with the path as the user typed it. */
     String shown(DeletedFile file) {
         return below(given, file);
     }
@@ -180,8 +187,8 @@ final class UserPath {
     }
 
     /**
-     * Returns what a user has to know if the archive has states that the agent shows to nobody; else an empty text. The
-     * text is empty, too, if the agent cannot tell.
+     * Returns a remark for the user if the archive has states from before a restore or repair, which the agent does not
+     * show. Returns an empty text if there are none, or if the agent cannot be asked.
      */
     String earlierHistory(AgentQuestions questions) {
         long[] begin = {0};
@@ -199,13 +206,16 @@ final class UserPath {
                         + "; for what it had earlier, ask the administrator";
     }
 
-    /** Returns a message that a file is missing, followed by {@link #earlierHistory}. */
+    /** Appends the remark from {@link #earlierHistory}, if any, to a message about a missing file. */
     String withEarlierHistory(String message, AgentQuestions questions) {
         String remark = earlierHistory(questions);
         return remark.isEmpty() ? message : message + " (" + remark + ")";
     }
 
-    /** Those of one file system. The path itself comes last: it may be the top of a mount. */
+    /**
+     * Returns the directories on which to ask the agent, nearest first and all on one file system. If the path is a
+     * directory itself, it comes last, because it may be the top of a mount.
+     */
     private List<Path> directories() throws IOException {
         boolean isDirectory = Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
         Object device = Files.getAttribute(isDirectory ? path : existing, "unix:dev");

@@ -22,20 +22,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code scoutfs archive verify}. */
+/** {@code scoutfs archive verify}: checks the copies in the stores, and optionally repairs them. */
 @Command(
         name = "verify",
         description = {
-            "Read the archived contents of files from the store, and compare checksums.",
-            "The files themselves are not read and stay offline. Cold copies are all ordered at once, and waited for."
-                + " Files that lack their SHA-256 get it. The exit code is 1 if something is damaged or missing, or a"
-                + " named file has a wrong given sum."
+            "Check the copies of files in the stores, by reading them and comparing their checksums.",
+            "The files on the volume are not read, and offline files stay offline. The command orders"
+                    + " all cold copies at once, and waits for them. It adds the SHA-256 to records that lack"
+                    + " it. The exit code is 1 if something is damaged or missing, or if a named file does not"
+                    + " match the checksum that a user gave for it."
         },
         footer = {
             "",
-            "With --budget a run searches for missing objects, then reads on where the last run has ended."
-                    + " scoutfs-verify@MOUNT.timer starts one each day."
-                    + " Copies on tape are only compared with the indexes: 'scoutfs tape verify' reads them.",
+            "With --budget, a run searches for missing objects, and then continues reading where the"
+                    + " last run stopped. A round is one pass over all copies, which may take many runs."
+                    + " scoutfs-verify@MOUNT.timer starts a run each day. Copies on tape are only compared with"
+                    + " the indexes: 'scoutfs tape verify' reads them.",
             "",
             "Examples:",
             "  scoutfs archive verify -p /mnt/volume /mnt/volume/a/file",
@@ -52,51 +54,56 @@ public final class VerifyCommand extends FilesCommand {
 
     @Option(
             names = {"--repair", "--mend"},
-            description = "Make lost and damaged copies anew: from the volume, or from another store.")
+            description = "Replace lost and damaged copies, with contents from the volume or from another store.")
     private boolean repair;
 
     @Option(
             names = "--budget",
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
-            description = "Read so much from each store, or one larger file. Cold copies are compared by checksum.")
+            description = "Read at most this much from each store, or a single file that is larger. Cold copies are"
+                    + " only compared by checksum.")
     private @Nullable Long budget;
 
     @Option(
             names = "--every",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --budget, begin a round only if the last one began so long ago.")
+            description = "With --budget, begin a new round only if the last one began at least this long ago.")
     private @Nullable Long every;
 
     @Option(
             names = "--max-age",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --budget, have 'scoutfs status' warn from now on if a copy goes unverified for so long,"
-                    + " or runs stop for a week. 0 ends that.")
+            description = "With --budget, make 'scoutfs status' warn from now on if a copy goes unverified for this"
+                    + " long, or if there is no run for a week. 0 turns the warnings off.")
     private @Nullable Long maxAge;
 
-    @Option(names = "--restore-cold", description = "With --budget, restore and read cold copies. That is billed.")
+    @Option(
+            names = "--restore-cold",
+            description = "With --budget, also restore and read cold copies. The storage provider charges for that.")
     private boolean restoreCold;
 
     @Option(
             names = "--report",
-            description = "Only show how far verification is, or when the copies of files were last read.")
+            description = "Verify nothing; show the progress of verification, or when the copies of the named files"
+                    + " were last read.")
     private boolean report;
 
-    @Option(names = "--json", description = "With --report, print one JSON object a line.")
+    @Option(names = "--json", description = "With --report, print one JSON object per line.")
     private boolean json;
 
     @Option(
             names = "--agent-options",
             parameterConsumer = AgentStoreOptions.class,
-            description = "Also use the stores in the options of 'scoutfs archive run' that follow.")
-    @SuppressWarnings("UnusedVariable") // its consumer does the work
+            description = "Treat the rest of the command line as options of 'scoutfs archive run', and also use the"
+                    + " stores that they name.")
+    @SuppressWarnings("UnusedVariable") // AgentStoreOptions does the work for this option.
     private boolean agentOptions;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
+    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec command;
 
     @Override
@@ -105,7 +112,7 @@ public final class VerifyCommand extends FilesCommand {
                 budget != null || every == null && maxAge == null && !restoreCold,
                 "--every, --max-age and --restore-cold need --budget");
         require(budget == null || budget > 0, "--budget must be more than 0 and less than 8192P");
-        require(budget == null || !all && !hasFiles(), "--budget goes round all files: leave out --all and names");
+        require(budget == null || !all && !hasFiles(), "--budget covers all files: leave out --all and file names");
         require(
                 every == null || maxAge == null || maxAge == 0 || every < maxAge,
                 "--every must be less than --max-age");
@@ -163,7 +170,7 @@ public final class VerifyCommand extends FilesCommand {
         }
     }
 
-    /** A store that fails does not keep the others from their turns. */
+    /** Runs a scheduled verification with a budget in each store. If one store fails, the others are still verified. */
     private boolean verifyWithin(long bytes, ArchiveContext context) throws FsException, InterruptedException {
         List<ArchiveStore> stores = context.stores().all();
         AgentLog log = context.log();
@@ -201,12 +208,12 @@ public final class VerifyCommand extends FilesCommand {
             verifier.verifyAdded();
             verifiers.add(verifier);
         }
-        // the restores of all stores run meanwhile
+        // Waiting comes only now, so that the cold restores of all stores run in parallel.
         for (int i = 0; i < stores.size(); i++) {
             Verifier verifier = verifiers.get(i);
             verifier.finish();
             log.plain((stores.size() == 1 ? "" : stores.get(i).location() + ": ") + verifier.summary());
-            // any user can give a wrong sum, and must not make the check of a whole volume fail by it
+            // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
             sound &= verifier.damaged() == 0 && (all || verifier.counts().wrongSums() == 0);
         }
         return sound;

@@ -28,9 +28,12 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
-/** What {@code scoutfs archive verify --report} shows of one store. Reads no contents, and changes nothing. */
+/**
+ * Builds the output of {@code scoutfs archive verify --report} for one store. It reads no contents, and changes
+ * nothing.
+ */
 final class VerifyReport {
-    /** So many files are searched for the next one that has a copy. */
+    /** The maximum number of files that are searched for the next one that has a copy. */
     private static final int MAX_NEXT_FILES = 1000;
 
     private final Volume volume;
@@ -39,7 +42,7 @@ final class VerifyReport {
     private final ReadTimes times;
     private final SortedSet<Long> damaged;
 
-    /** @param json times are Unix times then, and 0 for never */
+    /** @param json if true, times are shown as Unix times, with 0 for never */
     VerifyReport(Volume volume, ArchiveStore store, boolean json) throws IOException {
         this.volume = volume;
         this.store = store;
@@ -98,7 +101,7 @@ final class VerifyReport {
         if (reading != null) {
             add(values, "round", reading);
             if (complete != null && files(complete) > 0) {
-                // an estimate, by the round before
+                // The percentage is an estimate, based on the size of the previous round.
                 values.unsigned("round_percent", Math.min(99, 100 * files(reading) / files(complete)));
             }
         }
@@ -126,7 +129,7 @@ final class VerifyReport {
         return round.counts().copies() + round.counts().cold() + round.counts().damaged();
     }
 
-    /** The copy that is read next is the one that a round has read longest ago. */
+    /** Adds the file whose copy has gone unread longest, which is the next one that the round will read. */
     private void addOldest(NamedValues values, SeqEntry next) throws FsException, IOException {
         for (long ino : new ChangeIndex(volume, next, MAX_NEXT_FILES).nextInos()) {
             ArchiveRecord record = record(ino);
@@ -164,7 +167,10 @@ final class VerifyReport {
                 .unsigned("last_compared", when.comparedSeconds());
     }
 
-    /** A repaired copy has the digest of the one that it replaces, but not its times. */
+    /**
+     * Returns when a copy was last verified. A repaired copy has the digest of the one that it replaces, so times from
+     * before it was written are ignored.
+     */
     private ReadTimes.Times times(ArchiveRecord record) throws IOException {
         if (TapeStores.is(store)) {
             return new ReadTimes.Times(TapeCopy.of(store, record.place()).verifiedSeconds(), 0);
@@ -172,7 +178,7 @@ final class VerifyReport {
         return times.of(record.place()).since(record.archivedSeconds());
     }
 
-    /** Null if the file is gone, or the store has none of its present contents. */
+    /** Returns a file's record for the store; null if the file is gone, or the store lacks its current contents. */
     private @Nullable ArchiveRecord record(long ino) throws FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store);

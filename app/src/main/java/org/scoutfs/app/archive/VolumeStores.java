@@ -18,12 +18,15 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.host.Host;
 
-/** A mounted volume with what it knows of its archive, for the commands that change that. Only root can open it. */
+/** A mounted volume with its stores and archive settings, for the commands that change them. Only root can open it. */
 final class VolumeStores implements AutoCloseable {
-    /** Once a store is open, a command waits so long for the others. */
+    /** How long a command waits for the other stores to open once the first one is open. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The same for a change, which a store that is late gets from its agent. */
+    /**
+     * How long a change of the settings waits for the other stores to open. A store that is late gets the change from
+     * its agent.
+     */
     private static final long PUBLISH_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final String path;
@@ -73,7 +76,7 @@ final class VolumeStores implements AutoCloseable {
                 .toSet(settings);
     }
 
-    /** Changes the settings in the volume, and then their copies in the stores. */
+    /** Changes the settings in the volume, and then writes them to the stores. */
     ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
         ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
         try (StoreSet stores = open(changed, PUBLISH_NANOS)) {

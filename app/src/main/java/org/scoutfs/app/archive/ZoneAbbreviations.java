@@ -7,8 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offsets for the zone abbreviations that {@code date} prints. The parser of {@code java.time} does not serve: it picks
- * one zone for an abbreviation that several have, and reads CET in July as summer time.
+ * Looks up the offsets of the zone abbreviations that {@code date} prints. The parser of {@code java.time} is
+ * unsuitable: it picks an arbitrary zone for an ambiguous abbreviation, and reads CET in July as summer time.
  */
 final class ZoneAbbreviations {
     private static final DateTimeFormatter ABBREVIATION = DateTimeFormatter.ofPattern("zzz", Locale.US);
@@ -16,10 +16,10 @@ final class ZoneAbbreviations {
     private ZoneAbbreviations() {}
 
     /**
-     * Null if the abbreviation is unknown, or has several meanings and is not one of the local zone.
+     * Returns the offset for an abbreviation; null if it is unknown, or is ambiguous and not used by the local zone.
      *
-     * @param name in capitals
-     * @param near about the time that is meant, in the local zone
+     * @param name the abbreviation in upper case
+     * @param near roughly the time that is meant, in the local zone
      */
     static @Nullable ZoneOffset offset(String name, ZonedDateTime near) {
         String fixed = unambiguous(name);
@@ -35,7 +35,10 @@ final class ZoneAbbreviations {
         return null;
     }
 
-    /** Those with one offset in the tz database. CST, CDT, IST and PST (also Manila) have several. */
+    /**
+     * Returns the offset of an abbreviation that has only one in the tz database, else null. CST, CDT, IST and PST
+     * (also Manila) have several.
+     */
     private static @Nullable String unambiguous(String name) {
         return switch (name) {
             case "SST" -> "-11";

@@ -11,7 +11,7 @@ import org.scoutfs.error.FsException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** A command that prints a line for each file, and changes nothing. */
+/** Base class for commands that print one line for each file, and change nothing. */
 abstract class FactsCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
     private UserOptions options = new UserOptions();

@@ -17,7 +17,7 @@ import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.Accounts;
 
-/** Where the contents of a file are, as users see it. */
+/** The archive state of one file, as it is shown to users: whether it is online, and which copies it has. */
 record FileState(String path, FileFacts facts) implements Row {
     static final String HEADING = line("STATE", "COPIES", "SIZE", "FILE");
 
@@ -51,12 +51,12 @@ record FileState(String path, FileFacts facts) implements Row {
         return isRequested(IndexMark.Kind.STAGE) ? "staging" : hasOnlineBlocks() ? "partial" : "offline";
     }
 
-    /** Returns how many copies of the present contents count. */
+    /** Returns the number of usable copies of the file's current contents. */
     long copies() {
         return FileStatus.seenByUser(facts).copies().size();
     }
 
-    /** Of the present contents; empty if it is not known. */
+    /** Returns the SHA-256 of the file's current contents; empty if it is not known. */
     String sha256() {
         return ArchiveRecord.copies(facts).stream()
                 .map(ArchiveRecord::sha256)
@@ -65,7 +65,10 @@ record FileState(String path, FileFacts facts) implements Row {
                 .orElse(facts.stat().size() == 0 ? SUM_OF_NOTHING : "");
     }
 
-    /** Why the last request was given up; null also if the file has got there since. */
+    /**
+     * Returns why the last request for the file was given up; null if none was, or if the file has since reached the
+     * requested state.
+     */
     @Nullable
     FailureMark failure() {
         FailureMark failure = FailureMark.parse(facts.attribute(FailureMark.NAME));
@@ -78,7 +81,7 @@ record FileState(String path, FileFacts facts) implements Row {
         return holds ? failure : null;
     }
 
-    /** The end of the last pin of any user, in Unix time; 0 if there is none. */
+    /** Returns the Unix time at which the last pin of any user ends; 0 if the file is not pinned. */
     private long pinnedUntil() {
         long now = Instant.now().getEpochSecond();
         return facts.marks(IndexMark.Kind.PIN).stream()
@@ -123,12 +126,14 @@ record FileState(String path, FileFacts facts) implements Row {
                 printable(path) + (notes.isEmpty() ? "" : "  (" + String.join("; ", notes) + ")"));
     }
 
-    /** Names of other users' files must not forge lines or drive the terminal. */
+    /**
+     * Replaces control characters, so that the names of other users' files cannot forge lines or control the terminal.
+     */
     static String printable(String path) {
         return path.replaceAll("\\p{Cc}", "?");
     }
 
-    /** As sha256sum prints it. */
+    /** Returns the line that sha256sum would print for the file. */
     String sumLine() {
         String escaped = path.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
         return (escaped.equals(path) ? "" : "\\") + sha256() + "  " + escaped + "\n";

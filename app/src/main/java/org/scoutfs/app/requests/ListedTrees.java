@@ -12,14 +12,14 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
 
 /**
- * Knows which paths of a list are part of a directory that the list has named before. It remembers only the paths with
- * which the last one begins, which is enough for the order of find and of sort. One thread.
+ * Detects the paths in a list that lie below a directory which the list has named before. It remembers only the
+ * prefixes of the last path, which is enough for the output order of find and of sort. Not thread-safe.
  */
 final class ListedTrees {
-    /** The longest comes first. */
+    /** The earlier paths that are prefixes of the last one, longest first. */
     private final Deque<String> tops = new ArrayDeque<>();
 
-    /** Returns false if the walk of an earlier path reaches this one. */
+    /** Adds the next path of the list. Returns false if the walk of an earlier path already reaches it. */
     boolean add(String path) {
         while (!tops.isEmpty() && !path.startsWith(tops.element())) {
             tops.pop();
@@ -36,7 +36,10 @@ final class ListedTrees {
         return true;
     }
 
-    /** A walk follows no symbolic link, stays on one file system, and enters only what it can list. */
+    /**
+     * Returns whether the walk of a directory reaches a path. A walk follows no symbolic link, stays on one file
+     * system, and enters only directories that it can list.
+     */
     private static boolean isReached(String directory, String path) {
         try {
             String way = directory + ".";
@@ -56,7 +59,7 @@ final class ListedTrees {
             }
             return true;
         } catch (IOException e) {
-            // The command reports what is wrong with it.
+            // The path is kept, so that the command reports what is wrong with it.
             return false;
         }
     }

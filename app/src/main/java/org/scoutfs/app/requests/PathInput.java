@@ -18,7 +18,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 
-/** Paths as arguments, of which {@code -} stands for a list on standard input. */
+/** Reads the path arguments of a command. The argument {@code -} stands for a list of paths on standard input. */
 public final class PathInput {
     private static final int MAX_PATH_BYTES = 32 << 10;
     private static final String BYTE_ORDER_MARK = "\ufeff";
@@ -28,19 +28,23 @@ public final class PathInput {
     /** Receives paths. */
     @FunctionalInterface
     public interface Visitor {
-        /** @return whether to go on */
+        /** @return whether to continue with the next path */
         boolean path(String path) throws FsException, IOException;
     }
 
-    /** @param nul whether the paths of a list end with NUL, and not with the line */
+    /**
+     * Passes each path to a visitor.
+     *
+     * @param nul whether the paths on standard input end with NUL rather than with a newline
+     */
     public static void forEach(List<String> arguments, boolean nul, InputStream in, Visitor visitor)
             throws FsException, IOException {
         forEach(arguments, nul, in, visitor, visitor);
     }
 
     /**
-     * As {@link #forEach}, for a visitor that takes a directory for all files in it. What a list names below a
-     * directory that it has just named, as the output of find does, is left out.
+     * Works like {@link #forEach}, for a visitor that walks each directory itself. A listed path below a directory that
+     * the list has just named, as in the output of find, is skipped.
      */
     static void forEachTree(List<String> arguments, boolean nul, InputStream in, Visitor visitor)
             throws FsException, IOException {
@@ -94,11 +98,11 @@ public final class PathInput {
         if (length == MAX_PATH_BYTES) {
             throw new FsException(
                     Errno.EINVAL,
-                    "standard input is no list of paths: one has more than " + MAX_PATH_BYTES + " characters");
+                    "standard input is no list of paths: an entry has more than " + MAX_PATH_BYTES + " characters");
         }
     }
 
-    /** A byte order mark and a carriage return stay only if a file has them in its name. */
+    /** Strips a byte order mark and a carriage return from a line, unless a file with exactly that name exists. */
     private static String withoutEditorMarks(String line) {
         String plain = line.substring(line.startsWith(BYTE_ORDER_MARK) ? 1 : 0);
         plain = plain.endsWith("\r") ? plain.substring(0, plain.length() - 1) : plain;

@@ -19,15 +19,18 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.OpenFlags;
 
-/** The files whose requests a command waits for. It polls them in turn, a batch at a time. One thread. */
+/** The files whose requests a command waits for. It polls them round-robin, one batch at a time. Not thread-safe. */
 final class PendingFiles implements UserFiles.Visitor {
-    /** With this many, further requests wait for room. */
+    /** The number of pending files at which the command waits before it makes further requests. */
     private static final int MAX_FILES = 200_000;
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** After this long without progress the command asks the agent why, and then less and less often. */
+    /**
+     * The time without progress after which the command asks the agent for the reason. It then asks less and less
+     * often.
+     */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final String NO_AGENT =
@@ -41,7 +44,10 @@ final class PendingFiles implements UserFiles.Visitor {
     private final UserFiles polls = new UserFiles(BulkOrder.USER_FACTS, 0, this);
     private final Deque<String> paths = new ArrayDeque<>();
 
-    /** Seen once without a request and without its result. Blocks are read before marks, so that may be a race. */
+    /**
+     * The files that were seen once with neither a request nor its result. They are polled again, because blocks are
+     * read before marks, so this may be a race.
+     */
     private final Set<String> doubtful = new HashSet<>();
 
     private boolean counting;
@@ -89,7 +95,8 @@ final class PendingFiles implements UserFiles.Visitor {
                 checkNanos = clock.nanoTime();
             }
             if (ended <= polled / 2) {
-                // Polls leave most of the mount's time to the agent, and add an eighth to a long wait.
+                // The pause leaves most of the mount's time to the agent, and lengthens a long wait by at most an
+                // eighth.
                 pause(Math.max(4 * (now - startNanos), (now - progressNanos) / 8));
             }
         }
@@ -104,7 +111,7 @@ final class PendingFiles implements UserFiles.Visitor {
         }
     }
 
-    /** Prints what a file waits for, when that has changed. */
+    /** Asks the agent what a file is waiting for, and prints the reason if it differs from the last one. */
     private void explain(String path) {
         String reason;
         try (IoctlFile file = IoctlFile.open(path, OpenFlags.O_RDONLY | OpenFlags.O_NONBLOCK)) {
@@ -144,7 +151,7 @@ final class PendingFiles implements UserFiles.Visitor {
         } else if (staging) {
             report.failed(path, Errno.EIO, "not staged: the request was cancelled, or the file was released again");
         } else {
-            // as a rule, its stub stays
+            // The release is done. Usually the blocks that are still online are the file's stub.
             done.accept(file);
         }
     }

@@ -13,23 +13,30 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code archive stage} and {@code archive release} without a store. */
+/**
+ * The options with which {@code archive stage} and {@code archive release} make requests to the agent when no store is
+ * given.
+ */
 public final class RequestOptions {
     private static final List<String> NAMES = List.of("--no-wait", "--cancel", "--json", "--progress");
 
-    /** With one of these options a command makes no requests. */
+    /** The options that make a command work on the stores itself, instead of making requests. */
     private static final List<String> DIRECT = List.of("--store", "--all", "--accept-older", "--dry-run");
 
     @Mixin
     private UserOptions options = new UserOptions();
 
-    @Option(names = "--no-wait", description = "Return as soon as the requests are made.")
+    @Option(
+            names = "--no-wait",
+            description = "Return as soon as the requests are made, without waiting for the agent.")
     private boolean noWait;
 
-    @Option(names = "--cancel", description = "Cancel your requests for these files; as root, those of all users.")
+    @Option(
+            names = "--cancel",
+            description = "Cancel your requests for these files. Root cancels the requests of all users.")
     private boolean cancel;
 
-    /** Refuses the options of requests, for a command that works on the stores itself. */
+    /** Rejects the options for requests, in a command that works on the stores itself. */
     public void requireNone(CommandLine command) {
         for (String name : NAMES) {
             if (command.getParseResult().hasMatchedOption(name)) {
@@ -41,12 +48,14 @@ public final class RequestOptions {
         }
     }
 
-    /** Returns the files, with the paths from standard input in the place of {@code -}. */
+    /** Returns the files, with {@code -} replaced by the paths from standard input. */
     public List<Path> withListed(List<Path> files) throws FsException, IOException {
         return options.paths(files.stream().map(NameText::of).toList());
     }
 
     /**
+     * Makes or cancels the requests for some files.
+     *
      * @param kind STAGE or RELEASE
      * @return the exit code
      */

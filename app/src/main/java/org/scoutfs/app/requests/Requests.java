@@ -12,7 +12,10 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
 
-/** One run of a command that changes requests or pins, with its wait and its summary. */
+/**
+ * One run of a command that makes or cancels requests or pins. It sends the orders, optionally waits for the agent, and
+ * prints a summary.
+ */
 public final class Requests implements UserFiles.Visitor {
     private final BulkOrder order;
     private final long argument;
@@ -31,7 +34,11 @@ public final class Requests implements UserFiles.Visitor {
         this.report = report;
     }
 
-    /** @return the exit code */
+    /**
+     * Sends an order for each path, and optionally waits until the agent has carried it out.
+     *
+     * @return the exit code
+     */
     public static int run(
             CommandLine command, UserOptions options, List<String> paths, BulkOrder order, long argument, boolean wait)
             throws FsException, IOException {

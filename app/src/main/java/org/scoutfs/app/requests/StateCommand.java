@@ -2,21 +2,21 @@ package org.scoutfs.app.requests;
 
 import picocli.CommandLine.Command;
 
-/** {@code scoutfs archive state}. */
+/** {@code scoutfs archive state}: lists files with their archive state and number of copies. */
 @Command(
         name = "state",
         description = {
-            "List files with their state and the number of their copies in the archive.",
-            "Any user can ask for files that they own or may read. Nothing is recalled."
+            "List files with their archive state and the number of their copies.",
+            "Any user can ask about files that they own or may read. No file is recalled."
         },
         footer = {
             "",
             "States:",
-            "  online     on disk, and empty or not archived as it is now",
+            "  online     on disk only: it is empty, or its current contents are not archived",
             "  archived   on disk and in the archive",
             "  offline    only in the archive",
-            "  partial    a part is on disk",
-            "  staging    a user has requested it",
+            "  partial    partly on disk, partly only in the archive",
+            "  staging    a user has requested that it be staged",
             "",
             "Example:",
             "  scoutfs archive state results"

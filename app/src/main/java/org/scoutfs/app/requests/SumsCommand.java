@@ -4,13 +4,13 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.error.Errno;
 import picocli.CommandLine.Command;
 
-/** {@code scoutfs archive sums}. */
+/** {@code scoutfs archive sums}: prints the recorded SHA-256 of archived files. */
 @Command(
         name = "sums",
         description = {
-            "Print the SHA-256 of archived files, in the form of sha256sum.",
-            "Any user can ask for files that they own or may read. Nothing is read or recalled. The exit code is 1 if a"
-                    + " file has no sum of its present contents."
+            "Print the recorded SHA-256 of archived files, in the format of sha256sum.",
+            "Any user can ask about files that they own or may read. No contents are read or"
+                    + " recalled. The exit code is 1 if a file has no checksum for its current contents."
         },
         footer = {"", "Example:", "  scoutfs archive sums results > SHA256SUMS"})
 public final class SumsCommand extends FactsCommand {

@@ -10,10 +10,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code scoutfs archive unpin}. */
+/** {@code scoutfs archive unpin}: removes pins from files. */
 @Command(
         name = "unpin",
-        description = {"End your pins, so that the files can be released again.", "Root ends the pins of all users."},
+        description = {
+            "Remove your pins from files, so that they can be released again.",
+            "Root removes the pins of all users."
+        },
         footer = {"", "Example:", "  scoutfs archive unpin results"})
 public final class UnpinCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin

@@ -27,8 +27,9 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
- * Runs one of the users' orders on paths. Many go to the mount in one batch, from the directory that they share. Those
- * that only the kernel can resolve (links, dots, mount points) are opened one by one. One thread.
+ * Runs one bulk order of a user on a series of paths. The paths are sent to the mount in batches, relative to their
+ * common directory. Paths that only the kernel can resolve (links, dots, mount points) are opened one by one. Not
+ * thread-safe.
  */
 final class UserFiles {
     static final int BATCH = 1024;
@@ -39,13 +40,16 @@ final class UserFiles {
 
     private static final Pattern DOT = Pattern.compile("(?<![^/])\\./");
 
-    /** What a batch answers for a path that is not a plain way to a file. */
+    /**
+     * The errors with which a batch rejects a path that does not lead directly to a file. Such a path is opened through
+     * the kernel.
+     */
     private static final Set<Errno> FOR_THE_KERNEL =
             Set.of(Errno.EISDIR, Errno.ELOOP, Errno.ENOTDIR, Errno.EINVAL, Errno.EXDEV);
 
-    /** Gets the results. */
+    /** Receives the result for each file. */
     interface Visitor {
-        /** @param changed whether the order has changed its marks */
+        /** @param changed whether the order has changed the file's marks */
         void file(String path, FileFacts facts, boolean changed) throws FsException;
 
         void failed(String path, Errno errno, String why);
@@ -64,7 +68,11 @@ final class UserFiles {
         this.visitor = visitor;
     }
 
-    /** @throws FsException for a failure that all further files would have too */
+    /**
+     * Adds a path to the batch, and runs the batch if it is full.
+     *
+     * @throws FsException for a failure that would affect all further files too
+     */
     void add(String path) throws FsException {
         if (path.length() > MAX_PATH_CHARS) {
             failed(path, Errno.ENAMETOOLONG);
@@ -98,7 +106,7 @@ final class UserFiles {
         }
     }
 
-    /** With a slash at its end, or empty. */
+    /** Returns the common directory of some paths, with a trailing slash; empty if they have none. */
     private static String sharedDirectory(List<String> paths) {
         String shared = paths.getFirst().substring(0, paths.getFirst().lastIndexOf('/') + 1);
         for (String path : paths) {
@@ -109,7 +117,11 @@ final class UserFiles {
         return shared;
     }
 
-    /** @return false if nothing was done, since that directory cannot be read or takes no orders */
+    /**
+     * Runs the order for a batch on its common directory.
+     *
+     * @return false if nothing was done, because that directory cannot be read or accepts no orders
+     */
     private boolean runFromSharedDirectory(List<String> paths) throws FsException {
         String shared = sharedDirectory(paths);
         IoctlFile directory;
@@ -202,7 +214,7 @@ final class UserFiles {
     private UserAnswer ask(IoctlFile on, UserRequest request) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             int used = on.bulk(order, arena.allocateFrom(ValueLayout.JAVA_BYTE, request.encode()), out);
-            // a copy: the next order can come while this answer is being read
+            // The answer is copied, because the next order may reuse the buffer while this answer is being read.
             return UserAnswer.read(MemorySegment.ofArray(out.asSlice(0, used).toArray(ValueLayout.JAVA_BYTE)));
         }
     }
@@ -255,7 +267,8 @@ final class UserFiles {
         return switch (errno) {
             case ENOTTY, ENOSYS, EINVAL ->
                 "it is on no ScoutFS mount, or on one of the kernel module or of an earlier release";
-            case EOPNOTSUPP -> "the volume needs format version 2: ask the administrator for change-format-version";
+            case EOPNOTSUPP ->
+                "the volume needs format version 2: ask the administrator to run 'scoutfs" + " change-format-version'";
             case EFAULT, EBADF, EPERM -> "the mount's daemon cannot see this process: run the command on the host";
             case EAGAIN -> "your pins on another host have used up your limit meanwhile; try again";
             default -> errno.text();

@@ -11,18 +11,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that all commands of users have. */
+/** The options that all archive commands for ordinary users share. */
 public final class UserOptions {
-    /** The help of their arguments. */
+    /** The help text for the FILE arguments of these commands. */
     public static final String FILES =
-            "Name files, directories for all files in them, or - to read paths from standard input, one a line.";
+            "Name files or directories, or - to read paths from standard input, one per line. A"
+                    + " directory stands for all files below it.";
 
     @Option(
             names = {"-0", "--null"},
             description = "Read paths that end with a NUL byte, as from find -print0.")
     private boolean nul;
 
-    @Option(names = "--json", description = "Print one JSON object for each file instead.")
+    @Option(names = "--json", description = "Print one JSON object for each file instead of text.")
     private boolean json;
 
     @Mixin
@@ -32,7 +33,7 @@ public final class UserOptions {
         return new UserReport(command, json, progress, atSignal);
     }
 
-    /** Returns the arguments, with the paths from standard input in the place of {@code -}. */
+    /** Returns the arguments, with {@code -} replaced by the paths from standard input. */
     List<Path> paths(List<String> arguments) throws FsException, IOException {
         List<Path> paths = new ArrayList<>();
         PathInput.forEachTree(arguments, nul, System.in, path -> paths.add(NameText.path(path)));

@@ -15,12 +15,15 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import picocli.CommandLine;
 
-/** What one command prints. SIGINT and SIGTERM end the process between two lines. */
+/**
+ * Prints the results, progress and errors of one command. SIGINT and SIGTERM end the process, but only between two
+ * lines.
+ */
 final class UserReport implements AutoCloseable {
     private static final int INTERRUPTED = 130;
     private static final int TERMINATED = 143;
 
-    /** For a process whose output is blocked. */
+    /** The time after a signal at which the process ends even if its output is blocked. */
     private static final int EXIT_TIMEOUT_SECONDS = 2;
 
     private final String name;
@@ -32,7 +35,7 @@ final class UserReport implements AutoCloseable {
     private @Nullable Progress progress;
     private long failures;
 
-    /** @param atSignal what the user is told then */
+    /** @param atSignal the message to print when a signal ends the command */
     UserReport(CommandLine command, boolean json, ProgressOption progressOption, String atSignal) {
         this.name = command.getCommandName();
         this.out = command.getOut();
@@ -55,9 +58,9 @@ final class UserReport implements AutoCloseable {
     }
 
     /**
-     * Begins to count anew.
+     * Starts a new progress display, counting from 0.
      *
-     * @param total 0 if it is not known
+     * @param total the expected number of files; 0 if it is not known
      * @param printing whether rows are printed as text meanwhile
      */
     synchronized void phase(String what, long total, boolean printing) {
@@ -75,7 +78,7 @@ final class UserReport implements AutoCloseable {
         rows.row(row);
     }
 
-    /** A row that only {@code --json} shows. */
+    /** Prints a row only if {@code --json} was given. */
     void result(Row row) {
         if (json) {
             row(row);
@@ -109,7 +112,7 @@ final class UserReport implements AutoCloseable {
         }
     }
 
-    /** Prints how many names have failed. */
+    /** Prints how many names have failed, if any, and returns the exit code. */
     synchronized int exitCode() {
         endProgress();
         if (failures == 0) {

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
         name = "attach",
         description = {
             "Make a store use the library of this host, or change when it writes.%n",
-            "Run it after moving the drives or replacing the library. It ends the reservations that the former host"
-                    + " has of the drives. With --batch or --wait and no DEVICE it changes only these, from any host."
-                    + " Agents read the settings when they start.%n"
+            "Run it after moving the drives or replacing the library. It ends the former host's reservations of"
+                    + " the drives. With --batch or --wait and no DEVICE, it changes only those settings, and works"
+                    + " from any host." + " Agents read the settings when they start.%n"
         },
         footer = {"", "Example:", "  scoutfs tape attach --store /srv/warm /dev/sg4"})
 final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
@@ -35,13 +35,15 @@ final class AttachCommand extends CommandWithHelp implements Callable<Integer> {
 
     @Option(
             names = "--drives-only",
-            description = "Only end the reservations, as before a restore from tape, when there is no store yet.")
+            description = "Only end the other host's reservations. Use it before a restore from tape, when there is"
+                    + " no store yet.")
     private boolean drivesOnly;
 
     @Parameters(
             paramLabel = "DEVICE",
             arity = "0..1",
-            description = "The changer, or a drive without one, as /dev/sgN. Default: the only one.")
+            description = "The changer, or a drive that has no changer, as /dev/sgN. Default: the only one of"
+                    + " this host.")
     private @Nullable String device;
 
     @Override

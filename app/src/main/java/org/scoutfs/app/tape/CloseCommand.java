@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "close",
         description = {
-            "Write no more to cartridges, as before they go to a vault.%n",
-            "They are still read. This also takes back 'disable'.%n",
+            "Stop writing to cartridges, for example before they go to a vault.%n",
+            "Closed cartridges can still be read. This command also undoes 'disable'.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape close --store /srv/warm A00017L9"})

@@ -31,7 +31,10 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TarFile;
 
-/** What {@code scoutfs tape files} and {@code where} show. It reads only the warm places, and closes the stores. */
+/**
+ * Builds the output of {@code scoutfs tape files} and {@code where}. It reads only the warm places, and closes the
+ * stores afterwards.
+ */
 final class CopyRows {
     private CopyRows() {}
 
@@ -50,7 +53,8 @@ final class CopyRows {
                 if (!known) {
                     throw new FsException(
                             Errno.EINVAL,
-                            "no store has the cartridge " + typed + "; 'scoutfs tape status' lists theirs");
+                            "no store has the cartridge " + typed
+                                    + "; 'scoutfs tape status' lists the cartridges of a store");
                 }
             }
         } finally {
@@ -64,14 +68,14 @@ final class CopyRows {
         DeadCopies notes = TapeStores.deadCopies(store);
         boolean complete = cartridge.state() != CartridgeRecord.State.UNSEEN;
         for (int number = 1, last = data.lastArchive(cartridge); number <= last; number++) {
-            TarFile archive = data.archive(cartridge.label(), number);
-            if (archive == null) {
+            TarFile tarFile = data.archive(cartridge.label(), number);
+            if (tarFile == null) {
                 complete = false;
                 continue;
             }
             Set<Long> dead =
-                    notes.of(Address.of(cartridge.label(), archive.place(), 0).archive());
-            for (Member member : archive.members()) {
+                    notes.of(Address.of(cartridge.label(), tarFile.place(), 0).archive());
+            for (Member member : tarFile.members()) {
                 if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid()) {
                     out.row(row(cartridge.barcode(), number, member, !dead.contains(member.offset())));
                 }
@@ -118,7 +122,7 @@ final class CopyRows {
                         || !Files.getAttribute(file, "unix:dev")
                                 .equals(Files.getAttribute(files.getFirst(), "unix:dev"))) {
                     throw new FsException(
-                            Errno.EINVAL, "'" + ShownText.of(path) + "' is no regular file of this volume");
+                            Errno.EINVAL, "'" + ShownText.of(path) + "' is not a regular file of this volume");
                 }
                 List<String> barcodes = new ArrayList<>();
                 List<String> texts = new ArrayList<>();

@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
         name = "disable",
         description = {
             "Keep cartridges out of all drives.%n",
-            "Readers get another copy or wait, and no file is released by a copy on them. 'open' or 'close' takes that"
-                    + " back.%n",
+            "Readers get another copy or wait. A copy on a disabled cartridge does not allow a file to be"
+                    + " released. 'open' or 'close' undoes this.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape disable --store /srv/warm A00017L9"})

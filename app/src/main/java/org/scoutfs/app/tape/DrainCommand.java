@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Take a drive out of service, and wait until it is empty.%n",
-            "It stays so after restarts, for all stores of the agent.%n",
+            "The drive stays out of service after restarts, for all stores of the agent.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape drain --store /srv/warm 10WT012345"})
@@ -19,7 +19,7 @@ final class DrainCommand extends JobCommand {
     @Parameters(paramLabel = "SERIAL", description = "The drive's serial number, as 'scoutfs tape status' shows it.")
     private String serial = "";
 
-    @Option(names = "--undo", description = "Put it back into service.")
+    @Option(names = "--undo", description = "Put the drive back into service.")
     private boolean undo;
 
     @Override

@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Move cartridges to mail slots, or eject one from a drive without a robot.%n",
-            "They stay in the store. When a file is needed from one, the agent asks for it.%n",
+            "The cartridges still belong to the store. When a file on one of them is needed, the agent asks"
+                    + " for that cartridge.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape export --store /srv/warm A00017L9"})

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "files",
         description = {
             "List the files on cartridges, from the store's indexes.%n",
-            "Each has the path that it had when it was written. No cartridge is loaded.%n"
+            "Each file is shown with the path that it had when it was written. No cartridge is loaded.%n"
         },
         footer = {"", "Example:", "  scoutfs tape files --store /srv/warm A00017L9"})
 final class FilesCommand extends ListingCommand {

@@ -13,19 +13,19 @@ import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** A command that the process with the drives carries out. */
+/** A command whose work is done as a job by the process that has the drives. */
 @Command
 abstract class JobCommand extends CommandWithHelp implements Callable<Integer> {
-    static final String HOW = "The agent with the drives does the work. If none runs, run the command on their host."
-            + " Ctrl-C stops the work; repeating the command is safe.";
+    static final String HOW = "The agent with the drives does the work. If no agent runs, run the command on the"
+            + " host with the drives." + " Ctrl-C stops the work; repeating the command is safe.";
 
     @Mixin
     private StoresOrVolume store = new StoresOrVolume();
 
-    /** A name in {@link JobKinds}. */
+    /** Returns the kind of job, a name in {@link JobKinds}. */
     abstract String kind();
 
-    /** Refuses mistakes in the call. */
+    /** Returns the arguments for the job, and throws if the command line is invalid. */
     abstract List<String> arguments();
 
     @Override

@@ -13,9 +13,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "label",
         description = {
-            "Give blank cartridges to a store.%n",
-            "Without --force, a cartridge with any data is refused unchanged. Without a robot, insert a cartridge and"
-                    + " give it a barcode. The first load of an LTO-9 cartridge can take two hours.%n",
+            "Label blank cartridges, so that a store can write to them.%n",
+            "Without --force, a cartridge with any data is refused and left unchanged. Without a robot,"
+                    + " insert a cartridge and name the barcode that it should get."
+                    + " The first load of an LTO-9 cartridge can take two hours.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape label --store /srv/warm --blank 10"})
@@ -23,22 +24,22 @@ final class LabelCommand extends JobCommand {
     @Parameters(paramLabel = "BARCODE", description = "A cartridge in the library.")
     private List<String> barcodes = List.of();
 
-    @Option(names = "--blank", paramLabel = "N", description = "Take the next N cartridges that prove blank.")
+    @Option(names = "--blank", paramLabel = "N", description = "Label the next N cartridges that turn out to be blank.")
     private @Nullable Integer blank;
 
     @Option(
             names = "--force",
-            description =
-                    "Erase the named cartridges if they have foreign data or partitions, or are retired. That data is"
-                            + " lost.")
+            description = "Erase all data on the named cartridges if they hold data without a ScoutFS label,"
+                    + " have partitions, are left from a selftest, or were retired from this store. Other"
+                    + " cartridges with this store's label are not erased.")
     private boolean force;
 
     @Option(
             names = "--of-store",
             paramLabel = "ID",
             converter = RebuildOptions.Id.class,
-            description = "With --force: also erase cartridges of the ScoutFS store with this id. Its files on them are"
-                    + " lost.")
+            description = "With --force: also erase the named cartridges if they belong to the ScoutFS store with this"
+                    + " id. All copies of that store on them are lost.")
     private String ofStore = "";
 
     @Override

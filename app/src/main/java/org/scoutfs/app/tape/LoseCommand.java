@@ -11,8 +11,9 @@ import picocli.CommandLine.Parameters;
         name = "lose",
         description = {
             "Give up cartridges that are gone or destroyed.%n",
-            "Their copies count as damaged: readers get another copy or an error instead of waiting, and no file is"
-                    + " released by them. 'scoutfs tape repack' makes the copies anew.%n",
+            "The copies on them count as damaged: readers get another copy or an error instead of waiting,"
+                    + " and these copies do not allow a file to be released. Nothing is erased."
+                    + " 'scoutfs tape repack' recreates the copies from online files and other stores.%n",
             JobCommand.HOW + "%n"
         },
         footer = {"", "Example:", "  scoutfs tape lose --store /srv/warm A00017L9"})
@@ -20,7 +21,9 @@ final class LoseCommand extends JobCommand {
     @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge of the store.")
     private List<String> barcodes = List.of();
 
-    @Option(names = "--undo", description = "It is back. It stays suspect until it is verified.")
+    @Option(
+            names = "--undo",
+            description = "The cartridges were found again. They stay suspect until they are verified.")
     private boolean undo;
 
     @Override

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "open",
         description = {
-            "Let cartridges take archives again.%n",
+            "Allow writing to cartridges again.%n",
             "Use it after 'close' or 'disable', or when the cause of a cartridge's failures is gone. A suspect"
                     + " cartridge needs 'verify' first.%n",
             JobCommand.HOW + "%n"

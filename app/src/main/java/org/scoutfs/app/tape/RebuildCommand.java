@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rebuild",
         description = {
-            "Make the lost warm place of a tape store anew from its cartridges.%n",
+            "Recreate the lost warm place of a tape store from its cartridges.%n",
             "Name an empty directory or bucket for each store. Without --last, all cartridges in the library are read"
-                + " to their end. None is written. Run it again after an interruption, and to add cartridges from a"
-                + " shelf or one by one in a single drive. Until a restore or an agent has used the store, these may"
-                + " bring a newer state.%n"
+                    + " to their end. No cartridge is written. Run it again after an interruption, and to add"
+                    + " cartridges from a shelf or one by one in a single drive. Until a restore or an agent has"
+                    + " used the store, added cartridges may provide a newer state of the catalog.%n"
         },
         footer = {
             "",
@@ -46,7 +46,7 @@ final class RebuildCommand extends CommandWithHelp implements Callable<Integer> 
     @Parameters(
             arity = "0..1",
             paramLabel = "DEVICE",
-            description = "Use this changer, or this drive without one. Default: the only one of this host.")
+            description = "The changer, or a drive that has no changer. Default: the only one of this host.")
     private @Nullable String device;
 
     @Override

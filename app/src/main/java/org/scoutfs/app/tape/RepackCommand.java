@@ -13,11 +13,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repack",
         description = {
-            "Copy what is needed from cartridges to others, and free them.%n",
-            "It needs two drives, and leaves out what 'scoutfs archive prune' has given up. While the agent runs, what"
-                    + " is damaged or lost comes from online files and other stores. When all copies are read back,"
-                    + " the cartridge is erased; a suspect or lost one is retired instead. If a file cannot be"
-                    + " copied, it is named, the cartridge is kept, and the exit code is 1.%n",
+            "Copy the needed files to other cartridges, then erase the named ones.%n",
+            "It needs two drives. While the agent runs, damaged or lost copies are taken from online files"
+                    + " and other stores. When all new copies have been read back, the whole source cartridge is"
+                    + " erased for reuse. Copies that 'scoutfs archive prune' has given up are not copied, and are"
+                    + " then gone for good. A suspect, disabled or lost cartridge is retired instead of erased."
+                    + " If a file cannot be copied, it is named, the cartridge is kept, and the exit code is 1.%n",
             JobCommand.HOW + "%n"
         },
         footer = {
@@ -27,17 +28,20 @@ import picocli.CommandLine.Parameters;
             "  scoutfs tape repack --store /srv/warm --to '*L9' --retire A00001L8"
         })
 final class RepackCommand extends JobCommand {
-    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge to empty.")
+    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge to empty and then erase or retire.")
     private List<String> barcodes = List.of();
 
     @Option(
             names = "--to",
             paramLabel = "BARCODE",
             split = ",",
-            description = "Write only on these cartridges. A * stands for any characters.")
+            description = "Write the new copies only to these cartridges. A * stands for any characters.")
     private List<String> to = List.of();
 
-    @Option(names = "--retire", description = "Do not erase them: the store forgets them, and never writes on them.")
+    @Option(
+            names = "--retire",
+            description = "Do not erase the emptied cartridges. The store deletes its records and indexes of them,"
+                    + " and never writes to them again.")
     private boolean retire;
 
     @Override

@@ -15,15 +15,16 @@ import picocli.CommandLine.Parameters;
         name = "selftest",
         description = {
             "Test a drive with the scratch cartridge in it, and print a report to send us.%n",
-            "The cartridge must be blank or from a former selftest; any other is refused unchanged. The test writes a"
-                    + " label and archives, reads them back, unloads, loads and appends. The first load of an LTO-9"
+            "The cartridge must be blank or from a former selftest; any other is refused unchanged."
+                    + " The data of a former selftest is erased. The test writes a label and tar files, reads them"
+                    + " back, unloads, loads and appends. The first load of an LTO-9"
                     + " cartridge can take two hours. Ctrl-C or SIGTERM stops it after the command in flight.%n",
             TapeCommand.EXPERIMENTAL
         },
         footer = {"", "Example:", "  scoutfs tape selftest /dev/sg3 | tee report.txt"})
 final class SelftestCommand extends CommandWithHelp implements Callable<Integer> {
     private static final long MIN_BYTES = 1L << 20;
-    /** Bounds the memory for the sums of all that was written. */
+    /** The largest allowed size. It limits the memory for the checksums of everything that is written. */
     private static final long MAX_BYTES = 1L << 40;
 
     @Parameters(paramLabel = "DEVICE", description = "The drive, as /dev/sgN; 'scoutfs tape status' lists them.")

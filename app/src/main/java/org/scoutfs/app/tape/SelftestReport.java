@@ -42,7 +42,7 @@ final class SelftestReport {
             line.accept("system", "Linux " + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
             boolean reserved = false;
             try {
-                // Before the tape moves: an agent may use the drive through another port.
+                // The drive is reserved before the tape moves, because an agent may be using it through another port.
                 reserved = drive.identity().type() == Identity.Type.DRIVE && reservation.take();
                 new Selftest(host, drive, stop, line).run(sizeBytes);
                 line.accept("result", "passed");

@@ -31,19 +31,21 @@ final class SimulateCommand extends CommandWithHelp implements Callable<Integer>
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
     private Path folder;
 
-    @Option(names = "--drives", paramLabel = "N", description = "From 1 to 16. Default: 2.")
+    @Option(names = "--drives", paramLabel = "N", description = "The number of drives, from 1 to 16. Default: 2.")
     private int drives = 2;
 
-    @Option(names = "--cartridges", paramLabel = "N", description = "From 1 to 1000. Default: 8.")
+    @Option(
+            names = "--cartridges",
+            paramLabel = "N",
+            description = "The number of cartridges, from 1 to 1000. Default: 8.")
     private int cartridges = 8;
 
     @Option(
             names = "--size",
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
-            description =
-                    "After so many bytes a cartridge is full, but it still takes the rest of a file. From 1M to 100G;"
-                            + " default: 1G.")
+            description = "The size at which a cartridge counts as full; it still takes the rest of a file."
+                    + " From 1M to 100G; default: 1G.")
     private long sizeBytes = 1L << 30;
 
     @Override

@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Show drives, changers, cartridges by barcode, and TapeAlert flags.%n",
-            "With --store or -p: drives, cartridges, queues, jobs and problems of that store, from any host, as its"
-                    + " agent has reported them.%n",
-            "Without it the devices are asked. Nothing moves, but a device clears the flags that it has reported. Name"
-                    + " devices if other software uses the rest.%n",
+            "With --store or -p, show the drives, cartridges, queues, jobs and problems of that store,"
+                    + " from any host, as its" + " agent has reported them.%n",
+            "Without these options, the devices of this host are queried. Nothing moves, but a device clears"
+                    + " the flags that it has reported. If other software uses some devices, name only the others.%n",
             TapeCommand.EXPERIMENTAL
         },
         footer = {"", "Examples:", "  scoutfs tape status --store /srv/warm", "  scoutfs tape status --json"})

@@ -36,7 +36,7 @@ final class StatusRows {
                 named.isEmpty() ? bus.names() : named.stream().map(NameText::of).toList();
         if (names.isEmpty()) {
             throw new FsException(
-                    Errno.ENODEV, "this host has no tape drive or changer; if it should have, try 'modprobe sg'");
+                    Errno.ENODEV, "this host has no tape drive or changer; if one is connected, try 'modprobe sg'");
         }
         List<DeviceStatus> devices = new ArrayList<>();
         try (SystemHost host = new SystemHost()) {
@@ -51,7 +51,11 @@ final class StatusRows {
         show(devices, out);
     }
 
-    /** @throws FsException after all rows, if a device has failed */
+    /**
+     * Shows the rows for the devices.
+     *
+     * @throws FsException after all rows, if a device has failed
+     */
     static void show(List<DeviceStatus> devices, Output out) throws FsException {
         for (DeviceStatus device : devices) {
             if (!pathsOf(device, devices).getFirst().equals(device)) {
@@ -71,7 +75,10 @@ final class StatusRows {
         }
     }
 
-    /** The devices with the same serial number, those that work first. A drive with two ports is two devices. */
+    /**
+     * Returns all devices with the same serial number as this one, working ones first. A drive with two ports appears
+     * as two devices.
+     */
     private static List<DeviceStatus> pathsOf(DeviceStatus device, List<DeviceStatus> all) {
         Identity identity = device.identity();
         return identity == null || identity.serial().isEmpty()
@@ -82,7 +89,7 @@ final class StatusRows {
                         .toList();
     }
 
-    /** Where a library has a drive. */
+    /** The changer that a drive belongs to, and the drive's element in it. */
     private record Bay(String changer, Element element) {}
 
     private static Optional<Bay> bayOf(Identity drive, List<DeviceStatus> all) {

@@ -38,7 +38,7 @@ import org.scoutfs.libc.ShownText;
 
 /** What {@code scoutfs tape status --store} shows. It reads only the warm place. */
 final class StoreRows {
-    /** Of those that have ended. */
+    /** The number of most recent jobs that are shown even if they have ended. */
     private static final int LAST_JOBS = 5;
 
     private final ArchiveStore store;
@@ -214,7 +214,7 @@ final class StoreRows {
         }
     }
 
-    /** By barcode. */
+    /** Returns where each cartridge is, by barcode. */
     private Map<String, String> places() {
         Map<String, String> places = new HashMap<>();
         if (library != null) {
@@ -268,7 +268,7 @@ final class StoreRows {
         return report == null ? "" : report.isFinal() ? report.failure() : report.progress();
     }
 
-    /** Shows the heading if there are rows, and returns their lines. */
+    /** Shows the heading of a table if it has rows, and returns the formatted lines of the rows. */
     private Iterator<String> table(List<String> heading, Stream<List<String>> rows) {
         List<String> lines = Columns.leftAligned(Stream.concat(Stream.of(heading), rows)
                 .map(row -> row.stream().map(ShownText::of).toList())

@@ -13,9 +13,9 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Read whole cartridges, and compare them with the store's indexes.%n",
-            "Indexes and records that the store lacks are made anew. A damaged cartridge becomes suspect, its damaged"
-                    + " files are named, and the exit code is 1. One that reads well is no longer suspect. Recalls"
-                    + " and writing get the drive in between.%n",
+            "Indexes and cartridge records that the store lacks are recreated. A damaged cartridge becomes"
+                    + " suspect, its damaged files are named, and the exit code is 1. A cartridge that reads without"
+                    + " errors is no longer suspect. Recalls and writing can use the drive in between.%n",
             JobCommand.HOW + "%n"
         },
         footer = {
@@ -30,14 +30,14 @@ final class VerifyCommand extends JobCommand {
 
     @Option(
             names = {"-a", "--all"},
-            description = "All cartridges that have archives.")
+            description = "Verify all cartridges that hold tar files.")
     private boolean all;
 
     @Option(
             names = "--older-than",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "Those that were not verified for so long, or never.")
+            description = "Verify the cartridges that were not verified within this time, or never.")
     private @Nullable Long olderThan;
 
     @Override

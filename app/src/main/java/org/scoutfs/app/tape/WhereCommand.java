@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "where",
         description = {
             "List the cartridges that files are on.%n",
-            "It shows the copies of their present contents in the tape stores of their volume.%n"
+            "It shows only the copies of each file's current contents, in the tape stores of its volume.%n"
         },
         footer = {"", "Example:", "  scoutfs tape where /mnt/archive/report.pdf"})
 final class WhereCommand extends ListingCommand {

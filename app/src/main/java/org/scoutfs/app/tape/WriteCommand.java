@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "write",
         description = {
-            "Write the files that wait for tape now.%n",
-            "The agent begins a batch without waiting for --batch or --wait, and this command ends when that is on"
-                    + " tape. Files that have not settled yet are not in it.%n"
+            "Write the waiting files to tape now.%n",
+            "The agent begins a batch without waiting for --batch or --wait, and this command ends when"
+                    + " the batch is on tape. Files that have not settled yet are not included.%n"
         },
         footer = {"", "Example:", "  scoutfs tape write --store /srv/warm"})
 final class WriteCommand extends JobCommand {

@@ -1,6 +1,6 @@
 /**
- * {@code scoutfs tape}. The classes of the commands name no type of the module tape, since help and completion load
- * them all.
+ * The subcommands of {@code scoutfs tape}. The command classes must not refer to any type of the module tape, because
+ * help and completion load all of them.
  */
 @NullMarked
 package org.scoutfs.app.tape;

@@ -15,8 +15,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
 /**
- * {@code scoutfs archive run}: works on one mount until it is stopped, and waits for the mount to come back when its
- * daemon has ended. {@link #run} by one thread, {@link #stop} by any.
+ * The archive agent, {@code scoutfs archive run}. It works on one mount until it is stopped. If the mount's daemon
+ * ends, the agent waits for the mount to come back. One thread calls {@link #run}; any thread may call {@link #stop}.
  */
 public final class Agent {
     private static final long RETURN_MS = 1000;
@@ -32,17 +32,24 @@ public final class Agent {
     private final Devices.Factory devices;
     private final StopSignal signal;
 
-    /** Whether a session has begun. Before that a failure ends the agent, and afterwards it is waited out. */
+    /**
+     * Whether the first session has begun. Before that, a failure ends the agent; afterwards, the agent waits and
+     * retries.
+     */
     private boolean begun;
 
     private String reported = "";
 
-    /** Opens the volume of a path. */
+    /** Opens the volume that is mounted at a path. */
     @FunctionalInterface
     public interface Opener {
         Volume open(String path) throws FsException;
 
-        /** @throws FsException if the agent must not archive this volume into these stores */
+        /**
+         * Checks that the agent may archive the volume into the given stores.
+         *
+         * @throws FsException if it must not
+         */
         default void check(Volume volume, List<ArchiveStore> targets) throws FsException {}
     }
 
@@ -50,11 +57,15 @@ public final class Agent {
     enum End {
         COMPLETE,
         INCOMPLETE,
-        /** The next session follows at once, on the same mount. */
+        /** The session has ended so that a new one can start at once on the same mount. */
         RENEWED
     }
 
-    /** @param host gives all threads, time and randomness: on a simulated one the agent repeats exactly */
+    /**
+     * Creates an agent.
+     *
+     * @param host supplies all threads, time and randomness, so that a run on a simulated host is exactly repeatable
+     */
     public Agent(
             AgentStores stores, AgentOptions options, Host host, AgentLog log, Opener opener, Devices.Factory devices) {
         this.stores = stores;
@@ -66,18 +77,21 @@ public final class Agent {
         this.signal = new StopSignal(host.clock());
     }
 
-    /** Ends what runs at the next part of a file. {@link #run} then adds a last state to the catalog. */
+    /**
+     * Asks the agent to stop. Running work ends at the next part of a file, and {@link #run} then adds a last state to
+     * the catalog.
+     */
     public void stop() {
         signal.stop();
     }
 
     /**
-     * Works until {@link #stop}, or with the option once until all is done.
+     * Runs the agent until {@link #stop} is called or, with {@code --once}, until all work is done.
      *
-     * @return whether all was done
-     * @throws FsException if the volume or all its stores cannot be opened at the beginning, if a named store is that
-     *     of another volume, or if the work cannot start on a mount that is alive
-     * @throws IOException if one of its threads has died, or with the option once if a store is down
+     * @return whether all work was done
+     * @throws FsException if the volume or all its stores cannot be opened at the start, if a named store belongs to
+     *     another volume, or if the work cannot start although the mount is alive
+     * @throws IOException if a thread of the agent has died or, with {@code --once}, if a store is down
      */
     public boolean run() throws FsException, IOException, InterruptedException {
         boolean complete = work(opener.open(options.path()));
@@ -102,7 +116,7 @@ public final class Agent {
             try {
                 return opener.open(options.path());
             } catch (FsException e) {
-                // It is not there yet.
+                // The volume is not mounted again yet.
             }
         }
     }
@@ -143,7 +157,10 @@ public final class Agent {
         }
     }
 
-    /** A thread that was left behind still needs its store to give the lock up. */
+    /**
+     * Closes the stores. After a renewal, this waits in the background for threads that still run, because they need
+     * their store to unlock it.
+     */
     private void close(StoreSet set, SessionThreads threads) throws InterruptedException {
         if (!threads.isRenewed() || threads.join(0)) {
             set.close();
@@ -221,7 +238,7 @@ public final class Agent {
             ArchiveSettings latest = ArchiveSettings.read(volume);
             set.applyTraffic(latest);
             if (stores.needNewSession(latest)) {
-                log.info("the archive settings of the volume have changed, and hold from now on");
+                log.info("the archive settings of the volume have changed; the agent now uses the new ones");
                 threads.renew();
             }
             return SETTINGS_MS;

@@ -7,19 +7,19 @@ import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.Setting;
 
 /**
- * How an agent works.
+ * The options of an agent.
  *
- * @param path of the mount
- * @param given the settings of the volume that its options override
- * @param stageOnly only serves the programs that wait
- * @param once ends when all is done
- * @param dryRun says what it would do, and ends
- * @param copies at most so many files are copied into each store at the same time
- * @param stages at most so many files are staged from each store at the same time
- * @param intervalMs between two polls for what has changed
- * @param pollMs between two polls for programs that wait
- * @param catalogMs between two states of the catalog; 0 for none
- * @param recalls false: programs get an error for offline files that were not requested
+ * @param path the path of the mount
+ * @param given the settings from the command line, which override those of the volume
+ * @param stageOnly whether the agent only stages, and neither archives nor releases
+ * @param once whether the agent ends when all work is done
+ * @param dryRun whether the agent only prints what it would do, and then ends
+ * @param copies the maximum number of files that are copied into each store at the same time
+ * @param stages the maximum number of files that are staged from each store at the same time
+ * @param intervalMs the time between two polls for changed files
+ * @param pollMs the time between two polls for waiting programs
+ * @param catalogMs the time between two states of the catalog; 0 for no catalog
+ * @param recalls if false, programs get an error for offline files that were not requested
  */
 public record AgentOptions(
         String path,
@@ -33,14 +33,17 @@ public record AgentOptions(
         long pollMs,
         long catalogMs,
         boolean recalls) {
-    /** Without a low watermark, releasing ends so many percent below the high one. */
+    /** The default low watermark is this number of percentage points below the high watermark. */
     private static final int WATER_PERCENT = 10;
 
     public AgentOptions {
         given = Map.copyOf(given);
     }
 
-    /** Makes the options of an agent that recalls, and takes nothing from the settings of the volume. */
+    /**
+     * Creates options with recalls enabled, and with release and settle values that override the settings of the
+     * volume.
+     */
     public AgentOptions(
             String path,
             ReleasePolicy policy,
@@ -81,7 +84,10 @@ public record AgentOptions(
         return given.getOrDefault(setting, settings.value(setting));
     }
 
-    /** The low watermark of the volume does not go with a high one from the options. */
+    /**
+     * Returns the release policy from the options and the volume's settings. If the options give a high watermark, the
+     * volume's low watermark is ignored.
+     */
     ReleasePolicy policy(ArchiveSettings settings) {
         int high = Math.clamp(value(Setting.HIGH_WATER, settings), 0, Integer.MAX_VALUE);
         long low = value(Setting.LOW_WATER, given.containsKey(Setting.HIGH_WATER) ? ArchiveSettings.NONE : settings);
@@ -93,12 +99,12 @@ public record AgentOptions(
                 !given.containsKey(Setting.KEEP) && !settings.values().containsKey(Setting.KEEP));
     }
 
-    /** Returns how long writers wait while no room is made. */
+    /** Returns how long writers wait for space while the agents make no progress in freeing any. */
     long spaceWaitSeconds(ArchiveSettings settings) {
         return value(Setting.SPACE_WAIT, settings);
     }
 
-    /** Returns the default rule. */
+    /** Returns the values that apply to files for which no rule says otherwise. */
     AgentDefaults defaults(ArchiveSettings settings) {
         ReleasePolicy policy = policy(settings);
         return new AgentDefaults(value(Setting.SETTLE, settings), policy.afterSeconds(), policy.highPercent());

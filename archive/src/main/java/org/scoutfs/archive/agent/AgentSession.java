@@ -35,29 +35,30 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * An agent's work on one mount with one set of stores. It puts the parts together and starts their tasks:
- * {@link StoreTasks} and {@code archive-status} for each store, {@link RecallWork} and {@link ReleaseWork} for all.
+ * An agent's work on one mount with one set of stores. The session creates the components and starts their tasks:
+ * {@link StoreTasks} and {@code archive-status} for each store, and one {@link RecallWork} and {@link ReleaseWork} for
+ * all stores.
  */
 final class AgentSession implements AutoCloseable {
     private static final long SUMMARY_MS = 60_000;
     private static final long STATUS_MS = 10_000;
 
-    /** Between two polls for files that users want released. */
+    /** The time between two polls for release requests of users. */
     private static final long REQUESTS_MS = 1000;
 
-    /** Between two checks whether stores make progress. */
+    /** The time between two checks whether the stores make progress. */
     private static final long HEALTH_MS = 1000;
 
     private static final long STRANDED_MS = 2000;
     private static final long JOIN_POLL_MS = 250;
 
-    /** After a stop: how long the last state may take. systemd waits 90 s. */
+    /** How long writing the last state of the catalog may take after a stop request. systemd waits 90 s. */
     private static final long LAST_STATE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** After a stop: for how long one of several stores may make no progress. */
+    /** After a stop request, a store that makes no progress for this long is skipped, unless it is the only store. */
     private static final long LAST_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The same before the next session. */
+    /** Replaces {@link #LAST_HANG_NANOS} as the limit for a hanging store when the session ends only to be renewed. */
     private static final long RENEWAL_HANG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ArchiveContext context;
@@ -72,23 +73,32 @@ final class AgentSession implements AutoCloseable {
     private final ReleaseWork releases;
     private final StoreSteps steps;
 
-    /** Null if this agent takes no work from other hosts. */
+    /** Does batches of work for other hosts. Null if this agent takes no such work. */
     private final @Nullable MoverWork mover;
 
     private final StrandedSearch stranded;
 
-    /** Also if all drives are on other hosts: the agents there have to release, and to serve the requests. */
+    /**
+     * Whether this agent neither archives nor releases. It is also true if all tape drives are on other hosts, because
+     * the agents there have to release and to serve the requests.
+     */
     private final boolean stageOnly;
 
-    /** Whether this host has only the drives of a further store. It then serves requests, but does not release. */
+    /**
+     * Whether this host has tape drives, but not those of the first store that needs any. The agent then serves stage
+     * requests, but does not release.
+     */
     private final boolean secondSite;
 
-    /** Of the stores that this agent may archive into, by their ids. */
+    /** The tasks of each store that this agent may archive into, in the order of the store ids. */
     private final List<StoreTasks> tasks = new ArrayList<>();
 
     private final Map<ArchiveStore, StoreReport> reports = new LinkedHashMap<>();
 
-    /** The sum of the terms of all stores when this agent last released. */
+    /**
+     * The sum of {@link StoreWork#term} over all stores when this agent last released. A change means that another
+     * agent may have worked in between.
+     */
     private long releasedTerms;
 
     private String lastSummary;
@@ -146,7 +156,10 @@ final class AgentSession implements AutoCloseable {
         reports.put(store, new StoreReport(volume.ident(), store, own.work(), more, options, clock, log));
     }
 
-    /** The agent with the lock of the first store that answers also releases, and serves the requests of users. */
+    /**
+     * Whether this agent is the one that releases files and serves the requests of users. That is the agent that holds
+     * the lock of the first store that answers.
+     */
     private boolean isLeader() {
         for (StoreTasks store : tasks) {
             if (store.isHeld() || !stores.isDown(store.store())) {
@@ -159,7 +172,7 @@ final class AgentSession implements AutoCloseable {
     /**
      * Works until the session ends.
      *
-     * @return whether all was done; only with the option once
+     * @return whether all work was done; this is meaningful only with {@code --once}
      */
     boolean run(MailboxThread asked) throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
@@ -178,7 +191,7 @@ final class AgentSession implements AutoCloseable {
         }
         start(asked);
         while (!threads.isEnding()) {
-            // Only a caller that polls can see that a store makes no progress.
+            // A store that makes no progress is only detected if someone polls its health.
             stores.all().forEach(stores::whyDown);
             threads.pause(HEALTH_MS);
         }
@@ -186,7 +199,7 @@ final class AgentSession implements AutoCloseable {
         if (!threads.isOrderly()) {
             return false;
         }
-        // The next session goes on at once, and programs wait for it.
+        // A renewal skips these steps, because the next session continues at once and programs wait for it.
         if (!threads.isRenewed()) {
             saveLastStates();
             withEachReport(StoreReport::save);
@@ -195,7 +208,10 @@ final class AgentSession implements AutoCloseable {
         return true;
     }
 
-    /** Returns whether this agent was to archive, and its volume has no store any more, or has yet to adopt one. */
+    /**
+     * Logs each store that this agent should archive into, but that the volume no longer owns or has yet to adopt.
+     * Returns whether there is such a store.
+     */
     private boolean reportLostStores() throws FsException {
         boolean lost = false;
         for (ArchiveStore store : stageOnly ? List.<ArchiveStore>of() : stores.all()) {
@@ -217,12 +233,13 @@ final class AgentSession implements AutoCloseable {
         recalls.start();
         answerUsers(asked);
         followSpace();
-        // A pass may take hours, or fail again and again. Status and metrics need the present state meanwhile, too.
+        // The status has its own thread: it must stay current while a pass takes hours or keeps failing.
         reports.forEach((store, report) ->
-                threads.loop("archive-status", "cannot report to " + store.location(), () -> {
+                threads.loop("archive-status", "cannot write the agent's status to " + store.location(), () -> {
                     // The store may have been mounted, or opened to others, since the start.
                     report.keepPrivate();
-                    // A status from before the lock would tell others that nobody archives.
+                    // A status written before the first attempt to lock the store would wrongly say that nobody
+                    // archives.
                     threads.pause(STATUS_MS, report::knowsRole);
                     report.save();
                     return STATUS_MS;
@@ -232,13 +249,13 @@ final class AgentSession implements AutoCloseable {
             mover.start();
         }
         if (!tasks.isEmpty()) {
-            threads.loop("archive-release", "nothing is released", this::release);
+            threads.loop("archive-release", "cannot release files, will try again", this::release);
             threads.loop(
                     "archive-stranded",
                     "cannot search for files without a copy",
                     () -> isLeader() && stranded.step() ? 0 : STRANDED_MS);
         }
-        threads.loop("archive-summary", "cannot sum up", () -> {
+        threads.loop("archive-summary", "cannot log the summary of the agent's work", () -> {
             if (!log.summary().equals(lastSummary)) {
                 lastSummary = log.summary();
                 log.info(lastSummary);
@@ -290,7 +307,7 @@ final class AgentSession implements AutoCloseable {
         try {
             releases.review();
         } catch (FsException e) {
-            // A volume that takes no marks must still get room.
+            // Space must be freed even if the review cannot write marks to the volume.
             releases.release(false);
             throw e;
         }
@@ -304,7 +321,9 @@ final class AgentSession implements AutoCloseable {
         return 0;
     }
 
-    /** An orderly end: the packs are completed, and then the catalogs get what the volume has now. */
+    /**
+     * Finishes an orderly stop: completes the open packs, and then writes a last state into the catalog of each store.
+     */
     private void saveLastStates() throws FsException, InterruptedException {
         List<StoreTasks> held = tasks.stream().filter(StoreTasks::isHeld).toList();
         if (held.isEmpty()) {
@@ -316,7 +335,7 @@ final class AgentSession implements AutoCloseable {
             clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
         }
         volume.sync();
-        // A store that is down would hold the stop up for minutes.
+        // Skip stores that are down, because they would delay the stop by minutes.
         List<StoreTasks> working = new ArrayList<>(held);
         working.removeIf(store -> !store.isWorking());
         Map<StoreTasks, IOException> down =
@@ -370,7 +389,10 @@ final class AgentSession implements AutoCloseable {
                 });
     }
 
-    /** Another agent may take over at once, but for a store that hangs. */
+    /**
+     * Ends the session and unlocks the stores, so that another agent can take over at once. A store that hangs stays
+     * locked.
+     */
     @Override
     public void close() {
         threads.close();
@@ -386,7 +408,7 @@ final class AgentSession implements AutoCloseable {
             BooleanSupplier hangs = () -> stores.all().size() > 1
                     && stores.all().stream().anyMatch(store -> stores.stalledNanos(store) >= hangNanos);
             while (!threads.join(JOIN_POLL_MS) && clock.nanoTime() - start < LAST_HANG_NANOS && !hangs.getAsBoolean()) {
-                // The threads of a store that hangs are left behind.
+                // Wait for the threads to end, but not for those of a store that hangs.
             }
             StoreSteps.Outcome<StoreTasks> _ = steps.run(tasks, StoreTasks::store, hangNanos, late, store -> {
                 store.close();
@@ -395,7 +417,7 @@ final class AgentSession implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (FsException e) {
-            throw new IllegalStateException("giving up a lock does not use the volume", e);
+            throw new IllegalStateException("unexpected error of the volume while the stores were being unlocked", e);
         } finally {
             devices.close();
         }

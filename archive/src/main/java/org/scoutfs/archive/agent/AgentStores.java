@@ -19,20 +19,26 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
 /**
- * Finds the stores of an agent. The settings of the volume say which they are, and the options of the agent only change
- * the settings: the volume learns the stores that they name, and leaves out the learned ones that they do not name.
+ * Finds and opens the stores of an agent. The settings of the volume list the stores. The agent's {@code --store}
+ * options only change these settings: the volume learns each named store, and omits the stores that it has learned
+ * earlier and that are no longer named.
  */
 public final class AgentStores {
-    /** Once a store is open, the agent waits so long for the others. It goes on polling for those that come later. */
+    /**
+     * How long the agent waits for the other stores once one store is open. It keeps polling for stores that take
+     * longer.
+     */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The same for a service, whose readers may be waiting. */
+    /**
+     * Replaces {@link #OPEN_NANOS} for an agent that runs as a service, because programs may be waiting to read files.
+     */
     private static final long SERVICE_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The same while programs wait for the next session. */
+    /** Replaces {@link #OPEN_NANOS} between two sessions, while programs wait for the next one. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A store that was only slow is back at once. */
+    /** The delay before the first retry of a missing store. It is short, because the store may only have been slow. */
     private static final long FIRST_MISSING_MS = 2000;
 
     private static final long MISSING_MS = 10_000;
@@ -42,15 +48,25 @@ public final class AgentStores {
 
     private volatile long openNanos = SERVICE_OPEN_NANOS;
 
-    /** Whether the options have had their effect on places and on the stores that they do not name. */
+    /**
+     * Whether the {@code --store} options were already applied to the settings: places updated, and unnamed stores
+     * omitted.
+     */
     private boolean applied;
 
-    /** The ids of the named stores, and the settings that the present session has found in the volume. */
+    /**
+     * The ids of the stores that the options name. {@code seen} holds the settings that the current session found in
+     * the volume.
+     */
     private Set<Long> namedIds = Set.of();
 
     private ArchiveSettings seen = ArchiveSettings.NONE;
 
-    /** @param named the places after {@code --store}, as other hosts can open them; often none */
+    /**
+     * Creates the finder.
+     *
+     * @param named the places given with {@code --store}, in a form that other hosts can open; often empty
+     */
     public AgentStores(List<String> named, StoreOpener.Places places) {
         this.named = List.copyOf(named);
         this.places = places;
@@ -60,7 +76,7 @@ public final class AgentStores {
     StoreSet open(Volume volume, AgentOptions options, Devices.Factory devices, Host host, AgentLog log)
             throws FsException, IOException {
         ArchiveSettings before = ArchiveSettings.read(volume);
-        // The first store of its kind has to load its client.
+        // A newly added store gets more time, because the first store of its kind has to load its client library.
         boolean added = !seen.ids(KnownStore.State::isUsable).containsAll(before.ids(KnownStore.State::isUsable));
         long timeoutNanos = options.isService() ? Math.max(openNanos, added ? SERVICE_OPEN_NANOS : 0) : OPEN_NANOS;
         openNanos = REOPEN_NANOS;
@@ -86,7 +102,7 @@ public final class AgentStores {
             if (!volume.isAlive()) {
                 throw e;
             }
-            log.problem("the volume cannot note its stores, so commands need --store: " + Failures.line(e));
+            log.problem("cannot save the list of stores in the volume, so commands need --store: " + Failures.line(e));
             settings = learn.apply(before);
             seen = before;
         }
@@ -110,7 +126,8 @@ public final class AgentStores {
     }
 
     /**
-     * Hosts may name one store by different paths. Only a start changes its place, or agents would take turns at that.
+     * Returns the settings with the given stores added. The place of a known store changes only when the agent starts:
+     * hosts may name one store by different paths, and their agents would otherwise keep overwriting each other's.
      */
     private ArchiveSettings learn(ArchiveSettings present, Map<Long, String> given, boolean omits, long now) {
         ArchiveSettings next = present;
@@ -125,12 +142,15 @@ public final class AgentStores {
         for (KnownStore store : now.stores()) {
             if (store.state() == KnownStore.State.OMITTED && !store.equals(before.store(store.id()))) {
                 log.info("this agent was started without the store " + store.shown() + ", so its copies no longer"
-                        + " count; 'scoutfs status' names the files that only it has");
+                        + " count; 'scoutfs status' names the files whose only copy is in that store");
             }
         }
     }
 
-    /** Whether some settings need another session than the present one. A change of a store's traffic does not. */
+    /**
+     * Whether the latest settings differ enough from the session's to need a new session. A change of a store's traffic
+     * settings does not.
+     */
     boolean needNewSession(ArchiveSettings latest) {
         return !essence(latest).equals(essence(seen));
     }
@@ -146,7 +166,8 @@ public final class AgentStores {
     }
 
     /**
-     * Renews the session when a missing store can be opened. Its thread may hang, so the session does not wait for it.
+     * Starts a thread that renews the session as soon as a missing store can be opened. The thread may hang, so the
+     * session does not wait for it.
      */
     void awaitMissing(StoreSet.Missing store, Devices.Factory devices, Host host, SessionThreads threads) {
         host.threads().platform("archive-missing", () -> {
@@ -157,8 +178,8 @@ public final class AgentStores {
                 }
                 long start = host.clock().nanoTime();
                 if (!threads.isEnding()) {
-                    // A slow store must not be missed again. But readers wait for the next session, and it may hang
-                    // anew.
+                    // Measure how long the store takes to open, so that the next session waits long enough. The wait is
+                    // limited, because programs wait for that session and the store may hang again.
                     boolean _ = opens(store, devices);
                     openNanos = Math.clamp(2 * (host.clock().nanoTime() - start), SERVICE_OPEN_NANOS, 3 * OPEN_NANOS);
                     threads.renew();

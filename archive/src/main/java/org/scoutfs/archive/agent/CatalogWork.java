@@ -23,8 +23,9 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * Keeps the catalog in one store up to date while this agent is the one that archives into it: then the volume can be
- * made anew from the store. Threads take turns. A merge runs beside them, on a thread of its own.
+ * Keeps the catalog in one store up to date while this agent is the one that archives into it, so that the volume can
+ * be restored from the store. A lock lets only one thread update the catalog at a time. A merge runs concurrently, on
+ * its own thread.
  */
 final class CatalogWork implements AutoCloseable {
     private static final long REBUILD_POLL_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -42,7 +43,7 @@ final class CatalogWork implements AutoCloseable {
     private @Nullable CommittedChanges changes;
     private volatile @Nullable CatalogKeeper keeper;
 
-    /** The {@link StoreWork#term} that the keeper is of. */
+    /** The {@link StoreWork#term} in which {@code keeper} was opened. */
     private long term;
 
     private BooleanSupplier stop = () -> false;
@@ -50,14 +51,14 @@ final class CatalogWork implements AutoCloseable {
 
     private final StateListener listener;
 
-    /** Whether the next state has to be complete, and need no earlier segment. */
+    /** Whether the next state must be written in full, without depending on any earlier segment. */
     private volatile boolean rebuild;
 
     private long nextRebuildPollNanos;
     private volatile String status = "";
     private volatile String lastProblem = "";
 
-    /** Has the archiver record what it can, soon. */
+    /** Makes the archiver finish its pending copies and set their records soon. */
     @FunctionalInterface
     interface Flush {
         void run() throws FsException, IOException, InterruptedException;
@@ -77,17 +78,20 @@ final class CatalogWork implements AutoCloseable {
         this.nextRebuildPollNanos = clock.nanoTime();
     }
 
-    /** Lines of a name and a value: when the latest state was, and what the catalog has cost. Any thread. */
+    /**
+     * Returns {@code name value} lines for the status: the time of the latest state, and what the catalog has cost.
+     * Thread-safe.
+     */
     String status() {
         return status + listener.status();
     }
 
     /**
-     * Adds a state with what has changed, if this agent archives into the store. Problems are reported, and the next
-     * turn tries again.
+     * Adds a state with the latest changes to the catalog, if this agent archives into the store. A failure is logged,
+     * and the next call retries.
      *
-     * @param until when true, the turn is given up
-     * @return whether the catalog is current
+     * @param until cancels the update when it returns true
+     * @return whether the catalog is up to date
      */
     boolean turn(Flush flush, BooleanSupplier until) throws InterruptedException {
         turning.lock();
@@ -116,7 +120,7 @@ final class CatalogWork implements AutoCloseable {
         }
     }
 
-    /** Merges segments if the latest state has gathered many. May take long; turns go on meanwhile. */
+    /** Merges segments if the latest state consists of many. This may take long; {@link #turn} can run meanwhile. */
     void merge() {
         CatalogKeeper kept = keeper;
         try {
@@ -158,7 +162,7 @@ final class CatalogWork implements AutoCloseable {
         long records = listener.records();
         CatalogKeeper.Read read = kept.read();
         if (!unsaved.changed().isEmpty()) {
-            // so that the state has the contents of as many of its files as can be had at once
+            // Archive the changed files first, so that the state has copies of as many of its files as possible.
             work.archiver().hint(unsaved.changed());
             flush.run();
             records = listener.records();
@@ -227,11 +231,11 @@ final class CatalogWork implements AutoCloseable {
                 kept.close();
             }
         } catch (IOException e) {
-            // only what was not published goes
+            // Harmless: only data that was not published yet is lost.
         }
     }
 
-    /** Not while a turn hangs: its thread ends with the process. */
+    /** Closes the catalog, unless {@link #turn} is still running. A thread that hangs there ends with the process. */
     @Override
     public void close() {
         if (turning.tryLock()) {

@@ -11,31 +11,38 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 
-/** What one session of an agent does for the stores whose contents are on drives of one host. */
+/** The work of an agent's session for stores whose contents are on drives attached to one host, such as tape stores. */
 public interface Devices extends AutoCloseable {
-    /** The devices of an agent that has no such stores. */
+    /** The implementation for an agent that has no stores with drives. */
     Devices NONE = new Devices() {};
 
-    /** Makes the devices of a session. */
+    /** Creates the {@link Devices} of a session. */
     @FunctionalInterface
     interface Factory {
         Devices open(Staging staging, AgentOptions options, SessionThreads threads) throws IOException;
 
-        /** @throws IOException if a store lacks what an agent needs to know of its drives; it then counts as missing */
+        /**
+         * Checks that a store has the information about its drives that an agent needs.
+         *
+         * @throws IOException if it does not; the store then counts as missing
+         */
         default void check(ArchiveStore store) throws IOException {}
     }
 
     /**
-     * Returns the stores that this agent archives into. A store with drives needs their host. The others go with the
-     * first of these.
+     * Returns those of the targets that this agent archives into. A store with drives is archived by the host that has
+     * the drives. Stores without drives are archived by the same host as the first store with drives.
      *
-     * @throws FsException if there is none, and this agent cannot leave that to another one
+     * @throws FsException if this agent can archive into none of them, and cannot leave that to another agent
      */
     default List<ArchiveStore> archivedHere(List<ArchiveStore> targets) throws FsException {
         return targets;
     }
 
-    /** Whether another host has the drives of the first store that needs any. The agent there releases. */
+    /**
+     * Whether another host has the drives of the first store that needs drives. If so, the agent on that host releases
+     * files.
+     */
     default boolean leaderIsElsewhere(List<ArchiveStore> targets) {
         return false;
     }
@@ -51,7 +58,7 @@ public interface Devices extends AutoCloseable {
     }
 
     /**
-     * Makes the writer of a store that it {@link #has}. It is called before {@link #start}.
+     * Creates the writer for a store whose drives this host {@link #has}. It is called before {@link #start}.
      *
      * @param held whether this agent is the one that archives into the store
      */
@@ -59,7 +66,10 @@ public interface Devices extends AutoCloseable {
         throw new IllegalStateException(store.location() + " has no drives here");
     }
 
-    /** Returns what has to learn of the states in a store. It is called after {@link #writer}. */
+    /**
+     * Returns the listener that must be notified of new states of a store's catalog. It is called after
+     * {@link #writer}.
+     */
     default StateListener states(ArchiveStore store) {
         return StateListener.NONE;
     }
@@ -68,35 +78,44 @@ public interface Devices extends AutoCloseable {
         return RecallLane.NONE;
     }
 
-    /** Starts its tasks. */
+    /** Starts the tasks that operate the drives. */
     default void start() {}
 
-    /** Returns lines for the status in a store. */
+    /** Returns the lines about the drives that the agent adds to its status in a store. */
     default String status(ArchiveStore store) throws IOException {
         return "";
     }
 
-    /** Whether a writer has not yet confirmed what it has begun. */
+    /** Whether any writer has started copies that it has not confirmed yet. */
     default boolean isWriting() {
         return false;
     }
 
-    /** Waits until nothing more is read without an administrator, and returns whether all was staged. */
+    /**
+     * Waits until all files are staged that can be without an administrator's help. Returns whether all files were
+     * staged.
+     */
     default boolean awaitRecalls() throws InterruptedException {
         return true;
     }
 
-    /** Whether files are left in its lane. */
+    /** Whether files still wait in the {@link #lane} to be staged. */
     default boolean hasRecalls() {
         return false;
     }
 
-    /** Waits until the latest state of each store is on its media, and returns whether all are. */
+    /**
+     * Waits until the latest state of each store's catalog is written to its media. Returns whether that succeeded for
+     * all stores.
+     */
     default boolean awaitCatalogs() throws InterruptedException {
         return true;
     }
 
-    /** Writes the latest states after a stop, until it is too late. */
+    /**
+     * Writes the latest states of the catalogs to the media after a stop request. Gives up when {@code late} returns
+     * true.
+     */
     default void saveCatalogs(BooleanSupplier late) throws InterruptedException {}
 
     @Override

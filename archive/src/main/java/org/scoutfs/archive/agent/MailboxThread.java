@@ -11,14 +11,17 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
 /**
- * The one thread on which the sessions of an agent answer users. The mount takes the end of that thread for the end of
- * the agent. So it polls on between two sessions, and users wait for the next one instead of hearing that no agent
- * runs.
+ * The single thread on which all sessions of an agent answer the questions of users. The mount assumes that the agent
+ * has ended when this thread ends. So the thread keeps polling between two sessions, and users wait for the next
+ * session instead of being told that no agent runs.
  */
 final class MailboxThread implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** An agent that has no session for so many polls has no store, and is of no use to users. */
+    /**
+     * The thread ends after this number of polls without a session: the agent then has no store, and cannot answer
+     * users.
+     */
     private static final int MAX_IDLE_POLLS = 1200;
 
     private static final long JOIN_MS = 1000;
@@ -38,7 +41,10 @@ final class MailboxThread implements AutoCloseable {
         this.stop = stop;
     }
 
-    /** Runs the work of a session that polls the mailbox until that session ends. */
+    /**
+     * Hands the thread a session's task, which polls the mailbox until that session ends. Starts the thread if
+     * necessary.
+     */
     synchronized void run(AgentMailbox mailbox, Runnable session) {
         sessions.add(session);
         if (thread == null) {
@@ -69,7 +75,10 @@ final class MailboxThread implements AutoCloseable {
         return sessions.poll();
     }
 
-    /** Returns false if the mount has no mailbox, or has gone. */
+    /**
+     * Polls the mailbox once, so that the mount sees a running agent. Returns false if the mount has no mailbox or has
+     * ended.
+     */
     private boolean showPresence(AgentMailbox mailbox) {
         try {
             byte[] _ = mailbox.take(false);
@@ -80,7 +89,7 @@ final class MailboxThread implements AutoCloseable {
         }
     }
 
-    /** Waits for the end of the thread, which uses the volume. */
+    /** Stops the thread and waits briefly for it to end, because it uses the volume. */
     @Override
     public void close() {
         closed = true;

@@ -17,7 +17,8 @@ import org.scoutfs.cli.system.HostName;
 import org.scoutfs.error.FsException;
 
 /**
- * A session's work for other hosts: {@code archive-move} finds their batches, and each has an {@code archive-batch}.
+ * The work that a session does for other hosts. The thread {@code archive-move} finds their batches, and each batch
+ * runs on an {@code archive-batch} thread.
  */
 final class MoverWork implements Mover.Jobs {
     private final Staging staging;
@@ -42,16 +43,19 @@ final class MoverWork implements Mover.Jobs {
     }
 
     void start() {
-        threads.loop("archive-move", "cannot take batches from other hosts", mover::turn, mover::isDue);
+        threads.loop("archive-move", "cannot take over work from the agents of other hosts", mover::turn, mover::isDue);
     }
 
-    /** Is called when the session has ended. The volume may not answer, so this has a thread of its own. */
+    /**
+     * Withdraws this agent as a mover when the session has ended. It runs on its own thread, because the volume may not
+     * answer.
+     */
     void leave() {
         threads.start("archive-leave", () -> {
             try {
                 mover.leave();
             } catch (FsException e) {
-                // The others remove an agent that does not reply.
+                // Harmless: the other agents remove a mover that does not reply.
             }
         });
     }

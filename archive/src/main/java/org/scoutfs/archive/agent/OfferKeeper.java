@@ -22,17 +22,20 @@ import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * Keeps the {@link SpaceOffer} of the volume true. The agent that releases makes and withdraws it. While programs wait,
- * each agent that is making room raises its progress, and one that knows why none can be made names the obstacle. One
- * thread.
+ * Keeps the {@link SpaceOffer} of the volume up to date. The agent that releases creates and withdraws the offer. While
+ * programs wait for space, each agent that is making room raises the offer's progress counter, and an agent that knows
+ * why no room can be made sets its obstacle. Not thread-safe.
  */
 final class OfferKeeper {
     private static final long MAX_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Writers wait so long for a dead host to be fenced, or for the lock of a dead agent to expire. */
+    /** The maximum time that writers wait for a dead host to be fenced, or for the lock of a dead agent to expire. */
     private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Living mounts commit every ten seconds. */
+    /**
+     * The index of changes counts as stuck if it has not advanced for this long. Living mounts commit every ten
+     * seconds.
+     */
     private static final long STUCK_INDEX_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final ArchiveContext context;
@@ -46,33 +49,39 @@ final class OfferKeeper {
     private final long timeoutSeconds;
     private final Map<StoreTasks, RenewedMark> archivers = new LinkedHashMap<>();
 
-    /** Whether this agent was the one that releases at the last call. */
+    /** Whether this agent was the one that releases when {@link #keep} last ran. */
     private volatile boolean led;
 
     private long progress;
 
-    /** When the progress last rose, or no program waited. */
+    /** The last time at which the offer's progress rose, or at which no program was waiting. */
     private long progressNanos;
 
-    /** When an agent last did work that makes room, or no program waited. */
+    /** The last time at which this agent did work that makes room, or at which no program was waiting. */
     private long workNanos;
 
-    /** Whether this agent has done such work since the progress last rose. */
+    /** Whether this agent has done work that makes room since the offer's progress last rose. */
     private boolean worked;
 
     private long releasedBytes;
 
-    /** The store whose failure this agent has last named as the obstacle, and that text. */
+    /**
+     * The id of the store whose failure this agent last reported as the obstacle. {@code blame} is the reported text.
+     */
     private long blamedStore;
 
     private String blame = "";
 
-    /** Where the index of changes ends, and since when. */
+    /** The seq at which the index of changes ends. {@code stableNanos} is the time at which it was first seen. */
     private long stableSeq;
 
     private long stableNanos;
 
-    /** @param leads whether this agent is the one that releases */
+    /**
+     * Creates the keeper.
+     *
+     * @param leads whether this agent is the one that releases
+     */
     OfferKeeper(
             ArchiveContext context,
             SpaceMarks marks,
@@ -100,7 +109,7 @@ final class OfferKeeper {
         return !led && leads.getAsBoolean();
     }
 
-    /** Changes the offer if that is due, and returns whether the volume has one afterwards. */
+    /** Creates, updates or withdraws the offer as needed. Returns whether the volume has an offer afterwards. */
     boolean keep(@Nullable SpaceOffer present) throws FsException {
         boolean leader = leads.getAsBoolean();
         boolean begins = leader && !led;
@@ -113,7 +122,7 @@ final class OfferKeeper {
         if (leader && !policy.hasWatermarks()) {
             next = null;
         } else if (begins || leader && present == null) {
-            // Mounts that have given up on the former agent wait again.
+            // A higher progress makes mounts that gave up waiting for the former agent wait again.
             next = present == null
                     ? new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "")
                     : new SpaceOffer(timeoutSeconds, present.serial() + 1, present.progress() + 1, false, "");
@@ -197,7 +206,10 @@ final class OfferKeeper {
                                 && context.failureOf(store.store().id()).isEmpty());
     }
 
-    /** Returns a phrase that stays the same as long as its cause; empty if this agent does not know why. */
+    /**
+     * Returns why no room can be made, or an empty string if this agent does not know. The text stays the same as long
+     * as the cause does.
+     */
     private String obstacle(boolean leader) throws FsException {
         for (long store : context.stores().wanted(context.volume())) {
             String failure = context.failureOf(store);
@@ -221,7 +233,7 @@ final class OfferKeeper {
             largestBytes = Math.max(largestBytes, own);
         }
         if (2 * bytes >= context.volume().space().totalBytes()) {
-            // All users can read this in the troubles of a mount, so it has no name of a file.
+            // The text names no path, because all users can read it in the troubles of a mount.
             return "the files that are being written, such as inode " + largest
                     + ", do not fit into the data device, and a file is released only when it is complete";
         }
@@ -234,7 +246,7 @@ final class OfferKeeper {
                 + ", or cannot be archived; 'scoutfs archive explain FILE' says why a file stays";
     }
 
-    /** Counts also the blocks that fallocate has given. */
+    /** Returns the bytes that a file occupies on the data device, including blocks allocated by fallocate. */
     private long allocatedBytes(long ino) throws FsException {
         try (VolumeFile file = context.volume().open(ino, Volume.Access.READ)) {
             return file.online(0, Long.MAX_VALUE & -VolumeFile.BLOCK).stream()

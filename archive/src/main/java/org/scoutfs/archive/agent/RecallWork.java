@@ -22,17 +22,20 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * A session's staging. {@code archive-wait} polls for programs that wait, {@code archive-queue} follows the requests of
- * users, and the {@code archive-stage} threads do the work of the {@link RecallQueue}.
+ * The staging work of a session. The thread {@code archive-wait} polls for waiting programs, {@code archive-queue}
+ * polls for the stage requests of users, and the {@code archive-stage} threads run the jobs of the {@link RecallQueue}.
  */
 final class RecallWork implements AutoCloseable {
-    /** While a program waits, polls are at least so many times closer. */
+    /** While a program waits, the poll interval is divided by at least this factor. */
     private static final int BUSY = 10;
 
     private static final long QUEUE_MS = 1000;
     private static final String REQUESTS_FAIL = "cannot serve the stage requests of users";
 
-    /** Between two questions whether another agent has the lock. Requests to buckets are billed. */
+    /**
+     * The time between two checks whether another agent holds a bucket's lock. It is long, because requests to buckets
+     * are billed.
+     */
     private static final long BUCKET_LOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long DIRECTORY_LOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,19 +53,26 @@ final class RecallWork implements AutoCloseable {
     private final List<ArchiveStore> targets;
     private final BooleanSupplier leads;
 
-    /** What the thread of the requests has last found out about the lock, and until when that is believed. */
+    /**
+     * Whether another agent held the store's lock at the last check, which is valid until {@code lockKnownUntilNanos}.
+     * Only the thread that serves requests uses both.
+     */
     private boolean lockedByOther;
 
     private long lockKnownUntilNanos;
 
-    /** What the thread of the programs remembers from one poll to the next. */
+    /**
+     * The current pause between two polls for waiting programs. Only the thread that polls uses it and {@code turns}.
+     */
     private long pauseMs;
 
     private long turns;
 
     /**
-     * @param targets the stores that this volume archives into, by their ids
-     * @param leads whether this agent serves the requests although another one has the locks
+     * Creates the staging work.
+     *
+     * @param targets the stores that this volume archives into, in the order of their ids
+     * @param leads whether this agent serves the stage requests regardless of who holds the locks of the stores
      */
     RecallWork(
             Staging staging,
@@ -93,18 +103,21 @@ final class RecallWork implements AutoCloseable {
         return programs.isStaging(ino);
     }
 
-    /** Stages requested files for another agent, and returns those that it has staged. */
+    /** Stages a batch of requested files for another agent. Returns the inode numbers of the files that were staged. */
     Set<Long> stage(Batch batch, BooleanSupplier stop) throws FsException, InterruptedException {
         return BatchRecalls.run(batch, queue, stop);
     }
 
-    /** Serves until the session ends. */
+    /** Starts the threads that serve waiting programs and stage requests until the session ends. */
     void start() {
-        threads.loop("archive-wait", "cannot ask which programs wait", this::servePrograms);
+        threads.loop("archive-wait", "cannot find out which programs wait for offline files", this::servePrograms);
         threads.loop("archive-queue", REQUESTS_FAIL, () -> requests.round() ? 0 : Math.max(QUEUE_MS, options.pollMs()));
     }
 
-    /** Serves the requests, and programs until none waits. Returns whether all that was asked for is staged. */
+    /**
+     * Serves all stage requests, and serves programs until none is waiting. Returns whether all files that were asked
+     * for are staged.
+     */
     boolean once() throws FsException, InterruptedException {
         AtomicBoolean drained = new AtomicBoolean();
         AtomicBoolean complete = new AtomicBoolean();
@@ -113,7 +126,7 @@ final class RecallWork implements AutoCloseable {
             complete.set(drain());
             drained.set(true);
             threads.wake();
-            // Programs that wait for a medium are served through requests.
+            // Keep serving requests, because a program that waits for a file on tape is served through one.
             while (stores.all().stream().anyMatch(devices::has) && !threads.isEnding()) {
                 threads.pause(QUEUE_MS);
                 if (!drain() && devices.hasRecalls()) {
@@ -147,8 +160,9 @@ final class RecallWork implements AutoCloseable {
     }
 
     /**
-     * A program that has got its files waits for the next one when it has read them. So polls come soon after each
-     * recall, and then less often: a program waits for a poll a fifth of the time that it has worked.
+     * Serves the waiting programs once, and returns the milliseconds until the next poll. A program often needs its
+     * next file as soon as it has read the last one. So the pause is short after each recall and then grows: a program
+     * waits for a poll about a fifth of the time that it has worked.
      */
     private long servePrograms() throws FsException {
         long max = Math.max(1, programs.serve() > 0 ? options.pollMs() / BUSY : options.pollMs());
@@ -159,8 +173,9 @@ final class RecallWork implements AutoCloseable {
     }
 
     /**
-     * The agent that releases serves the requests. While there is none, all do, which only wastes work. The lock of a
-     * store that is lent is held by an agent of another volume, and does not count.
+     * Whether this agent serves the stage requests. Normally the agent that releases does. While no agent releases, all
+     * agents serve them, which only wastes work. The lock of a store that is lent is held by an agent of another
+     * volume, and does not count.
      */
     private boolean servesRequests() {
         ArchiveStore store = targets.stream()
@@ -174,7 +189,7 @@ final class RecallWork implements AutoCloseable {
             try {
                 lockedByOther = stores.callBriefly(store, store::isLocked);
             } catch (IOException e) {
-                // Other stores may work.
+                // Serve the requests anyway, because other stores may work.
                 lockedByOther = false;
             }
             lockKnownUntilNanos =

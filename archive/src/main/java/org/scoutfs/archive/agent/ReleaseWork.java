@@ -25,19 +25,22 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Releases what users ask for, by age, and for space. Candidates come from indexes, which a {@link ReviewWork} keeps; a
- * volume of format version 1 is walked. One thread.
+ * Releases files on the request of users, by age, and to free space. The candidates come from indexes that a
+ * {@link ReviewWork} maintains; a volume of format version 1 has none, and is walked instead. Not thread-safe.
  */
 final class ReleaseWork {
     private static final long SCAN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A kind of work gets so long before the others have their turns. */
+    /** How long one kind of release may run before the other kinds get their turn. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Between two releases for space while stage requests ask for room. */
+    /** The minimum time between two releases for space while stage requests need room. */
     private static final long DEMAND_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Requests that wait for their files to be archived take at most a tenth of the time. */
+    /**
+     * After a round of release requests that released nothing, the pause is this multiple of the round's duration. So
+     * requests that wait for their files to be archived take at most a tenth of the time.
+     */
     private static final int PAUSE_FACTOR = 10;
 
     private final Volume volume;
@@ -51,7 +54,7 @@ final class ReleaseWork {
     private final AgedFiles aged;
     private final ReleaseWalk walk;
 
-    /** Null on a volume without indexes. */
+    /** The components that work with indexes. Null on a volume without indexes. */
     private final @Nullable Indexed indexed;
 
     private long nextAgeNanos;
@@ -59,10 +62,10 @@ final class ReleaseWork {
     private long lastSpaceNanos;
     private long nextLogNanos;
 
-    /** Whether the last release for space has stayed behind its goal. */
+    /** Whether the last release for space freed less than its goal. */
     private boolean fellShort;
 
-    /** Whether the last turn has made room for programs that wait. */
+    /** Whether the last call of {@link #release} freed space for waiting programs. */
     private boolean madeRoom;
 
     private long nextReviewNanos;
@@ -101,12 +104,12 @@ final class ReleaseWork {
     }
 
     /**
-     * Brings the marks up to date, if that is due.
+     * Brings the marks of files up to date, if a review is due.
      *
-     * @return whether files became due for a store
+     * @return whether the review found files that now have to be copied into a store
      */
     boolean review() throws FsException {
-        // A review takes locks from the hosts that write, so it is early only when the candidates are used up.
+        // A review takes cluster locks from writing hosts, so it runs early only if no candidates are left.
         boolean needed = pressure.isUrgent() && fellShort;
         if (indexed == null || !options.once() && !indexed.review.isBehind() && !needed && !isDue(nextReviewNanos)) {
             return false;
@@ -115,14 +118,17 @@ final class ReleaseWork {
         return indexed.review.turn();
     }
 
-    /** This agent is not the one that releases, for now. */
+    /** Drops the review's progress in memory, because another agent may be the one that releases. */
     void standBy() {
         if (indexed != null) {
             indexed.review.forget();
         }
     }
 
-    /** Whether the options or a rule release files by themselves, or a rule may keep files from a store. */
+    /**
+     * Whether a review is needed: the policy releases by age or by watermarks, or the volume has rules, which may
+     * release files or exclude them from a store.
+     */
     boolean needsReview() throws FsException {
         return indexed != null
                 && (policy.byAge()
@@ -130,12 +136,12 @@ final class ReleaseWork {
                         || !indexed.book.rules().id().equals(Rules.NONE.id()));
     }
 
-    /** Whether it is reviewing or checking files, which may then be released. Any thread. */
+    /** Whether files are being reviewed or checked, and so may soon be released. Thread-safe. */
     boolean isBusy() {
         return releaser.isChecking() || indexed != null && indexed.review.isBehind();
     }
 
-    /** Whether the next turn is due at once. */
+    /** Whether work is left, so that {@link #release} should be called again at once. */
     boolean isBehind() {
         return madeRoom || isInRound();
     }
@@ -145,7 +151,11 @@ final class ReleaseWork {
                 && (indexed.review.isBehind() || indexed.online.isInRound() || indexed.requests.isInRound());
     }
 
-    /** @param all whether everything that may go is released before this returns, and not only what is due by now */
+    /**
+     * Releases files on request, by age and for space.
+     *
+     * @param all if true, releases every eligible file before it returns; if false, does only the work that is due now
+     */
     void release(boolean all) throws FsException, IOException {
 
         long before = log.get(AgentCount.BYTES_RELEASED);
@@ -177,7 +187,7 @@ final class ReleaseWork {
         }
     }
 
-    /** What was freed can be used, and counts as free, after a commit. */
+    /** Commits if files were released, because freed blocks are usable, and count as free, only after a commit. */
     private void commit(long releasedBefore) throws FsException {
         if (log.get(AgentCount.BYTES_RELEASED) != releasedBefore) {
             volume.sync();
@@ -234,7 +244,7 @@ final class ReleaseWork {
         }
     }
 
-    /** Until the next round by an age. */
+    /** Returns the pause until the next round of releases by age, for the given release age. */
     private long pauseNanos(long ageSeconds) {
         return Math.max(
                 TimeUnit.MILLISECONDS.toNanos(options.intervalMs()),
@@ -255,7 +265,7 @@ final class ReleaseWork {
         }
     }
 
-    /** Returns the bytes that it has freed. */
+    /** Releases files to free {@code excess} bytes. Returns the number of bytes freed. */
     private long releaseForSpace(Volume.Space space, long excess) throws FsException, IOException {
         long freed;
         if (indexed == null) {
@@ -273,7 +283,7 @@ final class ReleaseWork {
                         ReviewPosition.read(volume).next(), excess - freed);
             }
         }
-        // what is left may not go yet, or is not reviewed
+        // If too little was freed, pause longer: the other files may not be released yet, or are not reviewed.
         nextSpaceNanos = clock.nanoTime() + (freed < excess && !isInRound() ? SCAN_NANOS : pauseNanos(0));
         lastSpaceNanos = clock.nanoTime();
         fellShort = freed < excess;

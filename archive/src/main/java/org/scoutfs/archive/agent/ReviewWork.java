@@ -13,9 +13,9 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
-/** Keeps the marks of files true while this agent is the one that releases. One thread. */
+/** Keeps the marks of files up to date while this agent is the one that releases. Not thread-safe. */
 final class ReviewWork {
-    /** Then releases get their turn. */
+    /** How long a review may run before releases get their turn. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Volume volume;
@@ -27,7 +27,7 @@ final class ReviewWork {
     private final BooleanSupplier stop;
     private final Pressure pressure;
 
-    /** Null: go on from the saved position. */
+    /** The running review. If it is null, the next review continues from the saved position. */
     private @Nullable Reviewer reviewer;
 
     private volatile boolean behind;
@@ -44,9 +44,9 @@ final class ReviewWork {
     }
 
     /**
-     * Reviews for a while, or with the option once all that has changed.
+     * Reviews changed files for a limited time or, with {@code --once}, until none is left.
      *
-     * @return whether files became due for a store
+     * @return whether the review found files that now have to be copied into a store
      */
     boolean turn() throws FsException {
         Reviewer running = reviewer == null ? begin() : reviewer;
@@ -83,14 +83,14 @@ final class ReviewWork {
         return behind;
     }
 
-    /** Lets the indexes show the marks that were made so far. */
+    /** Makes the marks that were set so far visible in the indexes. */
     void publish() throws FsException {
         if (reviewer != null) {
             reviewer.publish();
         }
     }
 
-    /** Another agent may have reviewed meanwhile. */
+    /** Drops the running review, because another agent may have reviewed meanwhile. */
     void forget() {
         reviewer = null;
         behind = false;

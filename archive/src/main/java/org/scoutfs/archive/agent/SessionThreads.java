@@ -18,9 +18,10 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
- * The threads of a session. One that dies ends the session, and with it the agent: without it programs would wait for
- * ever, or files stay unarchived, while the process seems well. All are platform threads, since system calls pin, and
- * none keeps the process alive: one may wait in the kernel for contents that never come.
+ * The threads of a session. If one thread dies, the session and the agent end: otherwise programs would wait for ever,
+ * or files would stay unarchived, while the process seems healthy. All threads are platform threads, because system
+ * calls pin virtual ones. None keeps the process alive, because a thread may wait in the kernel for contents that never
+ * come.
  */
 public final class SessionThreads {
     private static final long FIRST_RETRY_MS = 2500;
@@ -46,7 +47,7 @@ public final class SessionThreads {
     /** Work that is done again and again. */
     @FunctionalInterface
     public interface Task {
-        /** Does one turn, and returns the milliseconds until the next. */
+        /** Does the work once, and returns the milliseconds to pause before the next run. */
         long run() throws FsException, IOException, InterruptedException;
     }
 
@@ -57,17 +58,20 @@ public final class SessionThreads {
         this.signal = signal;
     }
 
-    /** The agent stops or begins another session, the mount is gone, or a thread has died. */
+    /**
+     * Whether the session is ending: the agent stops or begins another session, the mount is gone, or a thread has
+     * died.
+     */
     public boolean isEnding() {
         return closed || ended || renewed || signal.isStopped();
     }
 
-    /** Whether it ends only because the agent was asked to, or begins another session. */
+    /** Whether the session is free of fatal failures, so that it ends only for a stop request or a renewal. */
     boolean isOrderly() {
         return !ended;
     }
 
-    /** Ends the session in order, so that the agent begins another one. */
+    /** Ends the session in an orderly way, so that the agent begins a new one. */
     void renew() {
         renewed = true;
         signal.wake();
@@ -82,7 +86,7 @@ public final class SessionThreads {
         signal.wake();
     }
 
-    /** Ends all tasks. A session that is renewed stays so. */
+    /** Makes all tasks end. It does not change the result of {@link #isRenewed}. */
     void close() {
         closed = true;
         signal.wake();
@@ -92,7 +96,10 @@ public final class SessionThreads {
         host.threads().platform(name, counted(name, work));
     }
 
-    /** Returns work for another thread, which has to run it. It counts as a thread of this session until it ends. */
+    /**
+     * Wraps work so that it counts as a thread of this session until it ends. The caller must run the result on some
+     * thread.
+     */
     Runnable counted(String name, Work work) {
         running.incrementAndGet();
         return () -> {
@@ -112,16 +119,20 @@ public final class SessionThreads {
     }
 
     /**
-     * Runs a task on a thread of its own until the session ends. A failure is logged once, and the task is tried again
-     * after a pause that grows.
+     * Runs a task repeatedly on its own thread until the session ends. A repeated failure is logged only once, and the
+     * task is retried after a growing pause.
      *
-     * @param failure what the log says before the reason
+     * @param failure the text that the log shows before the reason of a failure
      */
     public void loop(String name, String failure, Task task) {
         loop(name, failure, task, () -> false);
     }
 
-    /** @param due ends a pause early if it holds after a {@link #wake}, but not the pause after a failure */
+    /**
+     * Runs a task repeatedly, like {@link #loop(String, String, Task)}.
+     *
+     * @param due ends a pause early if it is true after a {@link #wake}, except for the pause after a failure
+     */
     void loop(String name, String failure, Task task, BooleanSupplier due) {
         start(name, () -> {
             String reported = "";
@@ -149,7 +160,10 @@ public final class SessionThreads {
         return failure instanceof FsException fs ? Failures.line(fs) : Reason.of(failure);
     }
 
-    /** Waits at most so long until a condition holds after a {@link #wake}, also while the session ends. */
+    /**
+     * Waits up to {@code ms} milliseconds for a condition, which is checked after each {@link #wake}. It keeps waiting
+     * even if the session is ending.
+     */
     void await(long ms, BooleanSupplier until) throws InterruptedException {
         signal.pause(ms, until);
     }
@@ -160,7 +174,7 @@ public final class SessionThreads {
         return workers;
     }
 
-    /** Of a session that could not be made, and so is never closed. */
+    /** Ends the worker threads of a session whose creation failed, and which is therefore never closed. */
     void endWorkers() {
         allWorkers.forEach(Workers::close);
     }
@@ -175,7 +189,11 @@ public final class SessionThreads {
         log.problem("the thread " + name + " has died: " + trace.toString().strip());
     }
 
-    /** @throws IOException if a thread has died */
+    /**
+     * Checks that no thread of the session has died.
+     *
+     * @throws IOException if one has
+     */
     void requireAlive() throws IOException {
         IOException why = death;
         if (why != null) {
@@ -183,12 +201,12 @@ public final class SessionThreads {
         }
     }
 
-    /** Until the session ends, at the latest. */
+    /** Sleeps for {@code ms} milliseconds, or until the session is ending. */
     public void pause(long ms) throws InterruptedException {
         signal.pause(ms, this::isEnding);
     }
 
-    /** As {@link #pause(long)}, and until a condition holds after a {@link #wake}. */
+    /** Sleeps like {@link #pause(long)}, but also returns when a condition is true after a {@link #wake}. */
     public void pause(long ms, BooleanSupplier until) throws InterruptedException {
         signal.pause(ms, () -> isEnding() || until.getAsBoolean());
     }
@@ -197,7 +215,7 @@ public final class SessionThreads {
         signal.wake();
     }
 
-    /** Waits at most so long for all threads to end, and returns whether they have. */
+    /** Waits up to {@code ms} milliseconds for all threads to end, and returns whether they have. */
     boolean join(long ms) throws InterruptedException {
         signal.pause(ms, () -> running.get() == 0);
         return running.get() == 0;

@@ -13,9 +13,12 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** {@code run --once}: the work of a session, each kind until there is none left. */
+/** Implements {@code archive run --once}: does each kind of a session's work until none is left. */
 final class SingleRun {
-    /** All mounts commit every ten seconds. One that has died holds the index up until it is fenced. */
+    /**
+     * How long the run waits for the index of changes to advance. Mounts commit every ten seconds, but a dead mount
+     * blocks the index until it is fenced.
+     */
     private static final long INDEX_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final ArchiveContext context;
@@ -26,7 +29,7 @@ final class SingleRun {
     private final List<StoreTasks> all;
     private final StoreSteps steps;
 
-    /** The stores that have failed in this run. The others go on. */
+    /** The stores that have failed in this run, with the reasons. The run continues with the other stores. */
     private final Map<StoreTasks, IOException> down = new LinkedHashMap<>();
 
     private boolean complete = true;
@@ -47,13 +50,13 @@ final class SingleRun {
     }
 
     /**
-     * Archives and releases.
+     * Archives all changed files, and then releases.
      *
-     * @return whether all was done
-     * @throws IOException if a store is down, after the others have got their files
+     * @return whether all work was done
+     * @throws IOException if a store is down; it is thrown after the other stores have got their files
      */
     boolean archive(ReleaseWork releases) throws FsException, IOException, InterruptedException {
-        // The order matters to stores that share drives.
+        // Lock the stores one by one, because the order matters to stores that share drives.
         for (StoreTasks store : all) {
             step(List.of(store), SingleRun::acquireLock);
         }
@@ -62,7 +65,7 @@ final class SingleRun {
             complete &= awaitIndex(all.getFirst());
         }
         if (releases.review()) {
-            // The rules have changed, or files were moved to other rules.
+            // Archive again: the rules have changed, or files were moved to where other rules apply.
             archiveIntoAll();
             complete &= awaitIndex(all.getFirst());
             releases.review();
@@ -96,13 +99,16 @@ final class SingleRun {
         return true;
     }
 
-    /** The catalogs come after the copies into all stores, so that each has the records of all. */
+    /**
+     * Copies the files into all stores, and only then updates the catalogs, so that each catalog has the records of all
+     * stores.
+     */
     private void archiveIntoAll() throws FsException, IOException, InterruptedException {
         Map<StoreTasks, Long> left = new ConcurrentHashMap<>();
         step(all, store -> {
             boolean indexed = awaitIndex(store);
             if (devices.has(store.store()) && options.catalogMs() > 0) {
-                // There has to be a state for each medium that fills up in this run.
+                // Write a state first, because each medium that fills up in this run needs one.
                 store.catalog().turn(() -> {}, threads::isEnding);
             }
             left.put(store, store.pass(true));
@@ -124,10 +130,11 @@ final class SingleRun {
     }
 
     /**
-     * The index ends before the oldest open transaction of any mount. Beginning the history has opened a transaction of
-     * this mount that is later than all that was committed before; a new token shows its seq.
+     * Waits until the index of changes lists everything that was committed before the agent started. The index ends
+     * before the oldest open transaction of any mount. Beginning the history has opened a transaction on this mount
+     * that is later than all those commits, and writing a new token reveals its seq.
      *
-     * @return whether the index now lists all that was committed when the agent began
+     * @return false if the wait has timed out
      */
     private boolean awaitIndex(StoreTasks store) throws FsException, IOException, InterruptedException {
         store.work().history().confirm();
@@ -145,7 +152,10 @@ final class SingleRun {
         return true;
     }
 
-    /** Writes states with what was released and staged to the media: else the next run would load one for that. */
+    /**
+     * Writes states that include this run's releases and stages to the media. Otherwise the next run would load a
+     * medium just for that. Returns whether all states were written.
+     */
     boolean saveStatesOnDevices() throws FsException, InterruptedException {
         boolean saved = true;
         for (StoreTasks store : options.catalogMs() > 0 ? all : List.<StoreTasks>of()) {

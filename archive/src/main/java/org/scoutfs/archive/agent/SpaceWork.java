@@ -10,16 +10,17 @@ import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * A session's part in letting programs wait for space (docs/dev/archive-store.md#space). It follows the marks of the
- * volume into the {@link Pressure}, and publishes what this agent's staging lacks and what programs on its host have
- * read. One thread.
+ * The task of a session that lets programs wait for space (docs/dev/archive-store.md#space). It reads the volume's
+ * space marks into the {@link Pressure}. It also publishes how much space this agent's staging needs, and which files
+ * programs on this host have read. Not thread-safe.
  */
 final class SpaceWork {
     private static final long POLL_MS = 200;
     private static final long NO_OFFER_MS = 5000;
 
     /**
-     * The index of changes ends before the oldest open transaction of any mount, so all commit often under pressure.
+     * The time between two commits while programs wait for space. It is short, because the index of changes ends before
+     * the oldest open transaction of any mount.
      */
     private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -56,7 +57,7 @@ final class SpaceWork {
     }
 
     void start() {
-        threads.loop("archive-space", "cannot follow the demand for space", this::turn, offers::isDue);
+        threads.loop("archive-space", "cannot check whether programs wait for free space", this::turn, offers::isDue);
     }
 
     private long turn() throws FsException {
@@ -80,7 +81,10 @@ final class SpaceWork {
         return offered ? pollMs : Math.max(pollMs, NO_OFFER_MS);
     }
 
-    /** The status of this agent takes them into the stores. */
+    /**
+     * Notes in each store's read times which files programs on this mount have read. They are saved together with the
+     * agent's status.
+     */
     private void shareReads() throws FsException {
         long since = Math.min(readsSeconds, context.nowSeconds());
         readsSeconds = context.nowSeconds();

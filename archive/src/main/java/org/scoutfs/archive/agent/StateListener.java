@@ -3,20 +3,20 @@ package org.scoutfs.archive.agent;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 
-/** Is told of the states of one store's catalog, for a store that copies them elsewhere. All threads. */
+/** Is notified of the states of one store's catalog, for a store that copies them to other media. Thread-safe. */
 public interface StateListener {
-    /** The listener of a store that keeps its catalog only where it is written. */
+    /** The listener for a store that does not copy its catalog anywhere. */
     StateListener NONE = new StateListener() {};
 
-    /** Returns how often files have got records so far. */
+    /** Returns the number of records that were set on files so far. */
     default long records() {
         return 0;
     }
 
     /**
-     * Is called each time that the catalog is current.
+     * Is called each time that the catalog is up to date, with its latest state.
      *
-     * @param recordsBefore {@link #records} before the volume was read
+     * @param recordsBefore the result of {@link #records} just before the volume was read
      */
     default void latestIs(@Nullable CatalogState state, long recordsBefore) {}
 

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.host.HostClock;
 
-/** Ends the pauses of an agent's threads. All threads. */
+/** The stop flag of an agent, and the pauses of its threads, which a stop or a wake-up can end early. Thread-safe. */
 final class StopSignal {
     private final HostClock clock;
     private final ReentrantLock lock = new ReentrantLock();
@@ -26,7 +26,7 @@ final class StopSignal {
         return stopped;
     }
 
-    /** What a pause waits for may have come. */
+    /** Makes all pausing threads check their conditions again. */
     void wake() {
         lock.lock();
         try {
@@ -36,7 +36,7 @@ final class StopSignal {
         }
     }
 
-    /** Waits for so long, or until a condition holds after a {@link #wake}. */
+    /** Waits for {@code ms} milliseconds, or until a condition is true after a {@link #wake}. */
     void pause(long ms, BooleanSupplier until) throws InterruptedException {
         lock.lock();
         try {

@@ -18,9 +18,15 @@ import org.scoutfs.cli.system.HostName;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
-/** What an agent reports of itself in one store, and the store's privacy. Threads take turns. */
+/**
+ * Writes an agent's status into one store, and keeps other users out of that store. A lock lets one thread in at a
+ * time.
+ */
 final class StoreReport {
-    /** A status that has not changed is written so seldom. Earlier releases ignore one that is five minutes old. */
+    /**
+     * The interval at which an unchanged status is written again. Older versions of ScoutFS ignore a status that is
+     * five minutes old.
+     */
     private static final long UNCHANGED_NANOS = TimeUnit.MINUTES.toNanos(4);
 
     private final String agent;
@@ -38,18 +44,20 @@ final class StoreReport {
     private String saved = "";
     private long savedNanos;
 
-    /** What the log last said of other users' access. */
+    /** The last logged description of how other users can access the store. */
     private String exposure = "";
 
-    /** Gives lines of the status. */
+    /** Supplies lines for the status. */
     @FunctionalInterface
     interface Lines {
         String get() throws IOException;
     }
 
     /**
+     * Creates the report.
+     *
      * @param work null if this agent never archives into the store
-     * @param more about its catalog and its tape drives
+     * @param more supplies the status lines about the store's catalog and tape drives
      */
     StoreReport(
             String agent,
@@ -102,7 +110,7 @@ final class StoreReport {
             store.reads().save(agent);
             store.staged().times().save(agent);
         } catch (IOException e) {
-            // a store that is only read may be write-protected
+            // No error if the agent only reads the store, because the store may be write-protected.
             if (work != null) {
                 work.failed(e);
             }
@@ -140,7 +148,7 @@ final class StoreReport {
                 work != null && options.catalogMs() > 0);
     }
 
-    /** Objects that are being restored from cold storage; nothing if there are none. */
+    /** Returns the status lines about objects that are being restored from cold storage; empty if there are none. */
     private String cold() {
         long count = 0;
         long since = Long.MAX_VALUE;
@@ -174,7 +182,7 @@ final class StoreReport {
             }
             exposure = now;
         } catch (IOException e) {
-            // the store does not answer, which its next use reports
+            // The store does not answer. Its next use reports that.
         } finally {
             lock.unlock();
         }

@@ -21,17 +21,17 @@ final class StoreSteps {
     private final StoreSet stores;
     private final SessionThreads threads;
 
-    /** What is done for one store. It returns whether that is complete. */
+    /** The work for one store. It returns whether the work is complete. */
     @FunctionalInterface
     interface Step<T> {
         boolean run(T store) throws FsException, IOException, InterruptedException;
     }
 
     /**
-     * How a step has ended for all stores.
+     * The result of running a step for several stores.
      *
-     * @param incomplete the stores for which it has returned false
-     * @param down the stores that have failed or hang, and why
+     * @param incomplete the stores for which the step returned false
+     * @param down the stores that have failed or hang, with the reasons
      */
     record Outcome<T>(Set<T> incomplete, Map<T, IOException> down) {}
 
@@ -41,8 +41,11 @@ final class StoreSteps {
     }
 
     /**
-     * @param hangNanos one of several stores is given up when its calls have made no progress for so long
-     * @param late when it is true, all stores are given up
+     * Runs a step for each of the given stores, in parallel, and waits for the results.
+     *
+     * @param hangNanos the wait for a store ends when its calls have made no progress for this long, unless it is the
+     *     only store
+     * @param late ends the wait for all stores when it returns true
      * @throws FsException if the volume has failed
      */
     <T> Outcome<T> run(

@@ -23,15 +23,15 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * The tasks of a session for one store: {@code archive-store} archives, with {@code archive-copy} threads for the
- * contents; {@code archive-catalog} keeps names and attributes; {@code archive-merge} merges the catalog. No other
- * store has any part in these threads.
+ * The tasks of a session for one store. The thread {@code archive-store} archives, and {@code archive-copy} threads
+ * copy the contents for it. {@code archive-catalog} saves names and attributes, and {@code archive-merge} merges the
+ * segments of the catalog. These threads never work for another store.
  */
 final class StoreTasks {
-    /** How long a state of the catalog waits for the archivers. */
+    /** How long the catalog waits for the archivers to complete their packs before it writes a state. */
     private static final long FLUSH_MS = 10_000;
 
-    /** After a stop, files are still copied for so long. */
+    /** How long the last pass after a stop request may keep copying files. */
     private static final long LAST_COPIES_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final ArchiveContext context;
@@ -42,10 +42,16 @@ final class StoreTasks {
     private final StoreWork work;
     private final CatalogWork catalog;
 
-    /** Is held during a pass. The last one runs on another thread than those before. */
+    /**
+     * Held during a pass of the archiver. It is needed because the last pass runs on a different thread than the
+     * earlier ones.
+     */
     private final ReentrantLock passing = new ReentrantLock();
 
-    /** How often a catalog has asked for a pass that completes the packs, and up to which such passes are done. */
+    /**
+     * The number of times that a catalog has asked for a pass that completes the packs. {@code flushesDone} counts the
+     * requests that are served.
+     */
     private final AtomicLong flushesAsked = new AtomicLong();
 
     private volatile long flushesDone;
@@ -98,7 +104,8 @@ final class StoreTasks {
     }
 
     /**
-     * Whether another agent archives into the store, and this one could. Their lock shows that it is the same place.
+     * Whether another agent archives into the store, and this agent could copy files for it. The lock conflict proves
+     * that both use the same place.
      */
     boolean isStandingBy() {
         return work.isLockedOut()
@@ -107,17 +114,25 @@ final class StoreTasks {
                 && !context.stores().isRetiring(store);
     }
 
-    /** Copies files for the agent that archives, and returns those that have got their records. */
+    /**
+     * Copies a batch of files for the agent that archives. Returns the inode numbers of the files that have got their
+     * records.
+     */
     Set<Long> copy(Batch batch, Staging staging) throws FsException, IOException, InterruptedException {
         return BatchCopies.run(batch, staging, store, copies, options.copies());
     }
 
-    /** Whether the store can be expected to do what it is asked now. */
+    /** Whether this agent archives into the store, and the store is neither failing nor down. */
     boolean isWorking() {
         return work.isHeld() && !work.isFailing() && !context.stores().isDown(store);
     }
 
-    /** @param all the tasks of all stores: a state has the records of each, so it waits for their packs */
+    /**
+     * Starts the threads of this store.
+     *
+     * @param all the tasks of all stores. A state of the catalog has the records of all stores, so it waits for their
+     *     packs
+     */
     void start(List<StoreTasks> all) {
         threads.loop(
                 "archive-store",
@@ -160,7 +175,7 @@ final class StoreTasks {
         return work.archiver().isBehind() ? 0 : pauseMs;
     }
 
-    /** As {@link StoreWork#pass}. */
+    /** Runs {@link StoreWork#pass}, after any other pass for this store has ended. */
     long pass(boolean flush) throws FsException, IOException, InterruptedException {
         passing.lock();
         try {
@@ -199,7 +214,7 @@ final class StoreTasks {
                                 || !flush.getKey().isWorking()));
     }
 
-    /** The first step of an orderly stop: the packs are completed. */
+    /** Completes the open packs in a last, short pass. This is the first step of an orderly stop. */
     void lastPass() throws FsException, IOException, InterruptedException {
         passing.lock();
         try {
@@ -213,20 +228,23 @@ final class StoreTasks {
         }
     }
 
-    /** The second step: the catalog gets what the volume has now. Returns whether it is current. */
+    /**
+     * Writes the volume's latest changes into the catalog, and returns whether the catalog is up to date. This is the
+     * second step of an orderly stop.
+     */
     boolean lastState(BooleanSupplier late) throws FsException, IOException, InterruptedException {
         boolean current = options.catalogMs() == 0 || catalog.turn(this::lastPass, late);
         work.history().confirmPosition(true);
         return current;
     }
 
-    /** Ends the copies. */
+    /** Stops the running copies and their threads. */
     void stop() {
         copiesStop = () -> true;
         copies.shutdown();
     }
 
-    /** Gives the lock up when no pass runs any more. It waits for the store. */
+    /** Waits for the running pass to end, and then unlocks the store. It blocks if the store hangs. */
     void close() throws InterruptedException {
         passing.lock();
         try {
@@ -241,14 +259,19 @@ final class StoreTasks {
         }
     }
 
-    /** A session that is renewed has no last pass. Without their records, the files of a batch go to tape again. */
+    /**
+     * Sets the records of the files last written to tape, if the session is being renewed. Such a session has no last
+     * pass, and files without records would be written again.
+     */
     private void recordLastBatch() throws InterruptedException {
         try {
             if (threads.isRenewed() && store.layout().needsDrives() && isWorking()) {
                 work.archiver().recordConfirmed();
             }
         } catch (FsException | IOException e) {
-            context.log().problem("the last batch is written again into " + store.location() + ": " + Reason.of(e));
+            context.log()
+                    .problem("cannot record the last batch of files, so it will be written again into "
+                            + store.location() + ": " + Reason.of(e));
         }
     }
 }

@@ -23,11 +23,14 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * What a session does with a store of its volume: one agent of all archives into it. One thread at a time, but for what
- * says otherwise.
+ * Holds the lock of one store, and runs the archiver while it has the lock: only one agent at a time archives into a
+ * store. Not thread-safe, except for the methods that say so.
  */
 final class StoreWork implements AutoCloseable {
-    /** Requests to buckets are billed: an idle agent makes fewer than 5,000 a day, most of them for the lock. */
+    /**
+     * The time between two attempts to lock a bucket that another agent has locked. Requests to buckets are billed: an
+     * idle agent makes fewer than 5,000 a day, most of them for the lock.
+     */
     static final long BUCKET_STANDBY_MS = 60_000;
 
     private static final String TASK = "archiving";
@@ -42,7 +45,7 @@ final class StoreWork implements AutoCloseable {
     private final HostClock clock;
     private final AgentLog log;
 
-    /** Of the stores before this one that are in the same tape library. */
+    /** The work for the stores that come before this one and use the same tape library. */
     private final List<StoreWork> sharers = new ArrayList<>();
 
     private volatile ObjectStorage.@Nullable Held lock;
@@ -50,7 +53,7 @@ final class StoreWork implements AutoCloseable {
     /** Whether another process had the lock at the last attempt. */
     private volatile boolean lockedOut;
 
-    /** Whether this agent has asked for the lock at all. */
+    /** Whether this agent has tried at least once to get the lock. */
     private volatile boolean tried;
 
     private final AtomicLong term = new AtomicLong();
@@ -82,44 +85,52 @@ final class StoreWork implements AutoCloseable {
     }
 
     /**
-     * Only one process can open the drives. So it leaves its lock to a process that has the lock of the other store:
-     * with a lock each, one of the two could never write.
+     * Notes that an earlier store uses the same drives. Only one process can open them, so this agent does not lock
+     * this store while another process has locked the earlier one. With one lock each, one of the two could never
+     * write.
      */
     void sharesDrivesWith(StoreWork earlier) {
         sharers.add(earlier);
     }
 
-    /** The store whose lock has kept this agent from being the one. */
+    /** Returns the store whose lock has kept this agent from archiving: this store, or one that shares its drives. */
     ArchiveStore lockedStore() {
         return sharers.stream().filter(other -> other.lockedOut).findFirst().orElse(this).store;
     }
 
-    /** Whether this agent is the one that archives into the store. Any thread. */
+    /** Whether this agent is the one that archives into the store. Thread-safe. */
     boolean isHeld() {
         ObjectStorage.Held held = lock;
         return held != null && held.isHeld() && history.isBegun();
     }
 
-    /** Whether another process had the lock at the last attempt. Any thread. */
+    /** Whether another process had the lock at the last attempt. Thread-safe. */
     boolean isLockedOut() {
         return lockedOut;
     }
 
-    /** Grows each time that this agent becomes the one: another one may have archived in between. Any thread. */
+    /**
+     * Returns how often this agent has become the one that archives into the store. If it has grown, another agent may
+     * have archived in between. Thread-safe.
+     */
     long term() {
         return term.get();
     }
 
-    /** Whether the last use of the store has failed. Any thread. */
+    /** Whether the last use of the store has failed. Thread-safe. */
     boolean isFailing() {
         return failing;
     }
 
-    /** One agent of a store archives. When it ends, another takes over. */
+    /**
+     * Tries to lock the store and to begin its history. Returns whether this agent is now the one that archives into
+     * it. When the agent with the lock ends, another one takes over.
+     */
     boolean acquireLock() throws FsException, IOException {
         ObjectStorage.Held held = lock;
         if (held != null && !held.isHeld()) {
-            log.problem("lost touch with " + store.location() + " for so long that another agent may archive into it");
+            log.problem("lost the lock of " + store.location()
+                    + " because the store was unreachable for too long; another agent may now archive into it");
             giveUpLock();
         }
         if (lock == null) {
@@ -128,7 +139,7 @@ final class StoreWork implements AutoCloseable {
                 lockedOut = false;
                 return false;
             }
-            // the agent of a former volume must not keep that of the present one from the lock
+            // Check the owner first, so that an agent of a former owner does not lock out that of the present one.
             boolean refused = false;
             try {
                 if (failing) {
@@ -143,7 +154,7 @@ final class StoreWork implements AutoCloseable {
             if (lockedOut) {
                 if (!waited && store.storage().isRemote()) {
                     log.info("another agent has the lock of " + stores.shown(store.id())
-                            + "; if that one is gone, this one takes over within a few minutes");
+                            + "; if that agent has ended, this agent takes over within a few minutes");
                 }
                 return false;
             }
@@ -189,10 +200,10 @@ final class StoreWork implements AutoCloseable {
     }
 
     /**
-     * Archives what has changed, if this agent is the one.
+     * Archives the changed files, if this agent has or gets the lock of the store.
      *
-     * @param flush as for {@link Archiver#pass}
-     * @return how many files have failed and are left to try again
+     * @param flush see {@link Archiver#pass}
+     * @return the number of files that have failed and will be retried
      */
     long pass(boolean flush) throws FsException, IOException, InterruptedException {
         if (!acquireLock()) {
@@ -201,7 +212,7 @@ final class StoreWork implements AutoCloseable {
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;
         if (failing || review || !store.storage().isRemote()) {
             checkOwner();
-            // Retire ends by taking the position away, a moment before it changes the owner.
+            // Not for a retiring store: retire removes the position a moment before it changes the owner.
             if (!stores.isRetiring(store)) {
                 history.checkPosition();
             }
@@ -218,7 +229,7 @@ final class StoreWork implements AutoCloseable {
             nextCleanNanos = clock.nanoTime() + CLEAN_NANOS;
             clean();
         }
-        // A retiring store keeps its position, from which it goes on if it is taken back.
+        // A retiring store keeps its position, so that archiving continues there if retiring is cancelled.
         return stores.isRetiring(store) ? 0 : archiver.pass(flush);
     }
 
@@ -231,7 +242,10 @@ final class StoreWork implements AutoCloseable {
         }
     }
 
-    /** Again and again, since the agents of other hosts are known to be dead only after some time. */
+    /**
+     * Removes the unfinished objects of killed processes, and obsolete statuses. It runs periodically, because the
+     * agents of other hosts are known to be dead only after some time.
+     */
     private void clean() throws IOException {
         long freed = store.storage().removeLeftovers();
         if (freed > 0) {
@@ -245,13 +259,16 @@ final class StoreWork implements AutoCloseable {
         log.troubles().storeWorks(store.id(), TASK);
     }
 
-    /** The next pass finds out whether it works again. Any thread. */
+    /** Notes that the store has failed. The next pass finds out whether it works again. Thread-safe. */
     void failed(IOException why) {
         failing = true;
         log.troubles().storeFails(store.id(), TASK, Reason.of(why));
     }
 
-    /** Tells a store that is down from one that only takes nothing, which can still be read. */
+    /**
+     * Checks after a failure whether the store is down. A store that only refuses writes is not down, and can still be
+     * read.
+     */
     void probe() {
         try {
             store.checkPresent();
@@ -260,13 +277,14 @@ final class StoreWork implements AutoCloseable {
         }
     }
 
-    /** Another agent may take over at once, also if the store does not answer now. */
+    /** Unlocks the store, so that another agent can take over at once, even if the store does not answer now. */
     @Override
     public void close() {
         try {
             giveUpLock();
         } catch (IOException e) {
-            log.problem("what was not finished stays in " + store.location() + " for a while: " + Reason.of(e));
+            log.problem("cannot clean up, so unfinished copies stay in " + store.location() + " for a while: "
+                    + Reason.of(e));
         }
     }
 }

@@ -22,7 +22,10 @@ import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
 
-/** Collects from the records of a state the files whose contents a store lacks, within bounds. One thread. */
+/**
+ * Collects the files whose contents a store lacks from the catalog records of a new state, up to a limit. Not
+ * thread-safe.
+ */
 final class UnsavedFiles {
     private static final int MAX_FILES = 10_000;
     private static final long MAX_BYTES = 32 << 20;
@@ -32,10 +35,10 @@ final class UnsavedFiles {
     private final Set<Long> watched;
     private final Set<Long> filled = new HashSet<>();
 
-    /** Not archived at their present version. */
+    /** The files whose present data version has no copy in the store. */
     private final Set<Long> changed = new LinkedHashSet<>();
 
-    /** Not archived at any version. */
+    /** The files that have no copy in the store at all, not even an interim copy. */
     private final Map<Long, CatalogInode> unfilled = new HashMap<>();
 
     private final Set<CatalogRecord> entries = new TreeSet<>(CatalogRecord.ORDER);
@@ -47,7 +50,7 @@ final class UnsavedFiles {
         this.watched = names.watched();
     }
 
-    /** A later record replaces an earlier one. */
+    /** Examines one catalog record. A later catalog record for the same inode or entries replaces an earlier one. */
     void add(CatalogRecord record) throws FsException {
         if (record.kind() == CatalogRecord.Kind.ENTRIES) {
             entries.remove(record);
@@ -92,13 +95,13 @@ final class UnsavedFiles {
         return List.copyOf(changed);
     }
 
-    /** Gives the state interim copies of names that are replaced all the time. */
+    /** Adds interim copies to the state for names whose files are replaced all the time. */
     void saveBusyNames(CatalogKeeper state) throws FsException, IOException {
         names.filled(filled);
         if (unfilled.isEmpty()) {
             return;
         }
-        // by position: an entry that was read before its name was replaced comes first
+        // The entries are sorted by position, so the newer entry of a replaced name comes last and wins.
         Map<BusyNames.Name, Long> inos = new LinkedHashMap<>();
         for (CatalogRecord record : entries) {
             for (CatalogEntries.Entry entry :

@@ -13,9 +13,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.ioctl.MailboxStep;
 import org.scoutfs.libc.NameText;
 
-/** A command's side of the mailbox: asks the agent of this host, and waits for the answer. One thread. */
+/** A command's side of the mailbox: asks the agent of this host, and waits for the answer. Not thread-safe. */
 public final class AgentQuestions {
-    /** How long an agent that has been there, or its mount's daemon, may take to restart. */
+    /** How long a command waits for the agent or the mount's daemon to restart, once it has seen the agent. */
     private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final HostClock clock;
@@ -29,9 +29,11 @@ public final class AgentQuestions {
     }
 
     /**
+     * Sends a question to the agent, and returns its answer.
+     *
      * @param on a directory that the caller may search, or a file that they own or may read
-     * @param kind as {@link Answerer#kind}
-     * @throws FsException what the agent has refused with; ENXIO if none runs; ENOTTY without a mailbox
+     * @param kind the {@link Answerer#kind} of the question
+     * @throws FsException the agent's refusal; ENXIO if no agent runs; ENOTTY if the mount has no mailbox
      */
     public byte[] ask(IoctlFile on, String kind, byte[] bytes) throws FsException {
         byte[] name = NameText.encode(kind);
@@ -56,7 +58,11 @@ public final class AgentQuestions {
         }
     }
 
-    /** @return the length of the answer */
+    /**
+     * Posts a question and polls for its answer. Posts it again if the daemon or the agent restarts.
+     *
+     * @return the length of the answer
+     */
     private int exchange(IoctlFile on, MemorySegment letter) throws FsException {
         long start = clock.nanoTime();
         long lastWell = start;
@@ -85,7 +91,10 @@ public final class AgentQuestions {
         }
     }
 
-    /** A daemon that has restarted fails calls in flight with EIO, and has neither questions nor an agent. */
+    /**
+     * Whether an error may come from a restart, so that asking again can help. A restarted daemon fails calls in flight
+     * with EIO, and has lost its questions and its agent.
+     */
     private boolean mayPass(Errno errno, boolean asked) {
         return errno == Errno.ENOENT && asked || (errno == Errno.EIO || errno == Errno.ENXIO) && agentSeen;
     }
@@ -98,7 +107,9 @@ public final class AgentQuestions {
                         "no archive agent runs on this host: use a host that has one, or ask the administrator");
             case ENOTTY, ENOSYS, EINVAL ->
                 new FsException(
-                        Errno.ENOTTY, "this is no ScoutFS mount, or one of the kernel module or of an earlier release");
+                        Errno.ENOTTY,
+                        "cannot reach the archive agent: this is no ScoutFS mount, or it is served by the kernel"
+                                + " module or an older version of ScoutFS");
             case EFAULT, EBADF ->
                 new FsException(e.errno(), "the mount's daemon cannot see this process: run the command on the host");
             default -> e;

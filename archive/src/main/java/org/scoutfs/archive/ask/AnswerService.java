@@ -25,8 +25,9 @@ import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 
 /**
- * The agent's side of the mailbox. The caller of {@link #serve} polls and never waits for a store; {@link #THREADS}
- * others answer. An answer is one byte, 0 or an errno, and then the answerer's bytes or the text of the failure.
+ * The agent's side of the mailbox. The thread that calls {@link #serve} polls for questions and never waits for a
+ * store; up to {@link #THREADS} other threads answer them. An answer is one byte, 0 or an errno, followed by the
+ * answerer's bytes or the text of the failure.
  */
 public final class AnswerService {
     public static final int THREADS = 4;
@@ -51,8 +52,8 @@ public final class AnswerService {
     }
 
     /**
-     * Until the end, or at once if the mount has no mailbox. The mount takes the end of this thread for that of the
-     * agent.
+     * Answers questions until {@code ending} is true. Returns at once if the mount has no mailbox. When the calling
+     * thread ends, the mount assumes that the agent has ended.
      */
     public void serve(Executor threads, BooleanSupplier ending) throws InterruptedException {
         lastWorkNanos = clock.nanoTime();
@@ -65,7 +66,7 @@ public final class AnswerService {
                 if (IoctlFile.UNKNOWN.contains(e.errno())) {
                     return;
                 }
-                // The daemon restarts, or the mount has gone, which ends the session.
+                // Either the daemon is restarting, or the mount has gone, which ends the session anyway.
             } catch (IOException e) {
                 problems.accept("cannot read a user's question: " + Reason.of(e));
             } catch (RejectedExecutionException e) {
@@ -75,13 +76,17 @@ public final class AnswerService {
         }
     }
 
-    /** Polling adds an eighth to a wait, and at least a millisecond. */
+    /** Returns the pause before the next poll: an eighth of the time waited so far, between 1 and 100 milliseconds. */
     static long pollNanos(long waitedNanos) {
         return Math.clamp(
                 waitedNanos / 8, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(MAX_POLL_MS));
     }
 
-    /** @return whether there was a question */
+    /**
+     * Takes one question from the mailbox and starts answering it.
+     *
+     * @return whether there was a question
+     */
     private boolean poll(Executor threads) throws FsException, IOException {
         byte[] letter = mailbox.take(inFlight.size() < THREADS);
         if (letter.length == 0) {
@@ -91,7 +96,8 @@ public final class AnswerService {
         long ticket = in.readLong();
         Asker asker = Asker.read(in);
         if (!inFlight.add(asker.uid())) {
-            // The user's last command was killed, and its question still has a thread. One user gets no second one.
+            // The user's last command was killed, and its question still occupies a thread. Each user gets only one
+            // thread.
             mailbox.answer(ticket, failure(Errno.EAGAIN, ""));
             return true;
         }
@@ -102,7 +108,7 @@ public final class AnswerService {
             try {
                 mailbox.answer(ticket, answer);
             } catch (FsException e) {
-                // The question has gone with the daemon, and is asked again.
+                // The question was lost with the daemon, and the command asks it again.
             }
         });
         return true;
@@ -114,8 +120,8 @@ public final class AnswerService {
             if (answerer == null) {
                 throw new Refusal(
                         Errno.EOPNOTSUPP,
-                        "the archive agent of this host does not know this command: have it restarted with this"
-                                + " release");
+                        "the archive agent of this host does not know this command: ask the administrator to restart"
+                                + " it with this version of ScoutFS");
             }
             byte[] answer = answerer.answer(asker, question.readAllBytes());
             if (answer.length > Answerer.MAX_ANSWER_BYTES) {
@@ -125,7 +131,7 @@ public final class AnswerService {
         } catch (Refusal e) {
             return failure(e.errno(), String.valueOf(e.getMessage()));
         } catch (FsException | IOException | RuntimeException e) {
-            // No question of a user ends the agent.
+            // A user's question must never end the agent.
             problems.accept(
                     "cannot answer a question of user " + Integer.toUnsignedString(asker.uid()) + ": " + Reason.of(e));
             return failure(Errno.EIO, "the archive agent cannot answer; its log has the reason: ask the administrator");

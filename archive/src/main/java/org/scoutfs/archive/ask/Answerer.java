@@ -6,17 +6,22 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.Asker;
 import org.scoutfs.ioctl.MailboxStep;
 
-/** Answers one kind of question. Called by several threads, but for each user by one at a time. */
+/** Answers one kind of question. Several threads call it, but only one at a time for each user. */
 public interface Answerer {
     int MAX_ANSWER_BYTES = MailboxStep.MAX_ANSWER_BYTES - 1;
 
-    /** The name under which commands ask. Another layout of question or answer needs another name. */
+    /**
+     * Returns the name by which commands ask this kind of question. A new layout of the question or answer needs a new
+     * name.
+     */
     String kind();
 
     /**
-     * @return at most {@link #MAX_ANSWER_BYTES}
-     * @throws Refusal the asker gets its errno and text. Other failures may name stores and files of others: they go to
-     *     the agent's log, and the asker gets EIO
+     * Answers one question.
+     *
+     * @return at most {@link #MAX_ANSWER_BYTES} bytes
+     * @throws Refusal if the asker should get its errno and text. Other failures may name stores and other users'
+     *     files, so they go to the agent's log, and the asker gets EIO.
      */
     byte[] answer(Asker asker, byte[] question) throws FsException, IOException;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.scoutfs.catalog.CatalogRecord;
 
-/** The blocks of segments that were used last, unpacked. One thread. */
+/** Caches the most recently used blocks of segments, uncompressed. Not thread-safe. */
 final class BlockCache {
     private static final int BLOCKS = 256;
 
@@ -23,7 +23,7 @@ final class BlockCache {
 
     private record BlockKey(long segment, long position) {}
 
-    /** Reads a block. */
+    /** Reads a block that is not in the cache. */
     @FunctionalInterface
     interface Reader {
         List<CatalogRecord> read() throws IOException;

@@ -19,7 +19,10 @@ import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
-/** The names and inodes of a volume in a store, as of many moments. All threads, and any number of processes. */
+/**
+ * The catalog in a store: the names and inodes of a volume at many moments. Thread-safe, and any number of processes
+ * may use it.
+ */
 public final class Catalog {
     static final String FOLDER = "catalog/";
 
@@ -41,7 +44,11 @@ public final class Catalog {
         this(storage, clock, new SecureRandom()::nextLong);
     }
 
-    /** @param ids random ones */
+    /**
+     * Opens the catalog with a given source of ids.
+     *
+     * @param ids returns random ids for new segments
+     */
     public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
         this.storage = storage;
         this.clock = clock;
@@ -50,14 +57,14 @@ public final class Catalog {
         this.merger = new CatalogMerger(segments, states);
     }
 
-    /** Oldest first. */
+    /** Returns all states, oldest first. */
     public List<CatalogState> states() throws IOException {
         return states.list();
     }
 
     /**
-     * All states, oldest first, split where the volume went back or was restored. Only within one of these lists does
-     * an inode number mean one file.
+     * Returns all states, oldest first, in one list per history. A new history begins where the volume went back or was
+     * restored. Only within one list does an inode number always mean the same file.
      */
     public List<List<CatalogState>> histories() throws IOException {
         StoreHistory history = StoreHistory.read(storage);
@@ -73,7 +80,7 @@ public final class Catalog {
         return histories;
     }
 
-    /** The states of the history that the store follows now, oldest first. */
+    /** Returns the states of the store's current history, oldest first. */
     public List<CatalogState> lastHistory() throws IOException {
         List<List<CatalogState>> all = histories();
         StoreHistory history = StoreHistory.read(storage);
@@ -82,22 +89,22 @@ public final class Catalog {
     }
 
     private static boolean isSameHistory(@Nullable StoreHistory history, CatalogState before, CatalogState next) {
-        // earlier releases have kept no history: there only the seq shows it
+        // Older versions of ScoutFS recorded no histories. For their states, only a falling seq shows a new one.
         boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
         return !wentBack
                 && (history == null
                         || !history.equals(StoreHistory.DAMAGED) && history.isSame(before.number(), next.number()));
     }
 
-    /** Null if there is none yet. */
+    /** Returns the latest state, or null if there is none yet. */
     public @Nullable CatalogState latest() throws IOException {
         List<CatalogState> all = states.list();
         return all.isEmpty() ? null : all.getLast();
     }
 
     /**
-     * The state whose time is the last one up to a moment; null if there is none. A state with a wrong time is found at
-     * that time, and hides no other one.
+     * Returns the state with the latest time at or before a moment, or null if there is none. A state with a wrong time
+     * is found at that time, and hides no other state.
      */
     public @Nullable CatalogState at(long unixSeconds) throws IOException {
         return states.list().stream()
@@ -106,7 +113,7 @@ public final class Catalog {
                 .orElse(null);
     }
 
-    /** Asks the agent that keeps the catalog for a complete state that needs no segment of the states before. */
+    /** Asks the agent that keeps the catalog to write a complete state, which needs no segment of earlier states. */
     public void requestRebuild() throws IOException {
         storage.put(REBUILD, new byte[0]);
     }
@@ -115,32 +122,39 @@ public final class Catalog {
         return storage.info(REBUILD) != null;
     }
 
-    /** The state that was asked for is there. */
+    /** Withdraws the request for a rebuild. Call it once the complete state has been written. */
     public void rebuilt() throws IOException {
         storage.delete(List.of(REBUILD));
     }
 
     /**
-     * Makes a state the latest once more, for a volume that was made of it: that counts its changes anew, so the next
-     * update reads all of it.
+     * Publishes an existing state again as the latest, for a volume that was restored from it. That volume counts its
+     * changes from the start, so the next update reads all of it.
      *
-     * @throws org.scoutfs.archive.store.DamagedObjectException if it was pruned
+     * @throws org.scoutfs.archive.store.DamagedObjectException if the state was pruned
      */
     public CatalogState renew(CatalogState state) throws IOException {
         return states.renew(state, clock.wallTime().seconds());
     }
 
-    /** As {@link #renew}, but it keeps its time: it may be older than the volume. */
+    /**
+     * Publishes a state again like {@link #renew}, but keeps its original time, because it may be older than the
+     * volume.
+     */
     public CatalogState renewWithItsTime(CatalogState state) throws IOException {
         return states.renew(state, state.unixSeconds());
     }
 
-    /** @param base what the changes are of; null if they are everything */
+    /**
+     * Starts collecting the changes for a new state.
+     *
+     * @param base the state that the changes apply to; null if they describe the whole volume
+     */
     public CatalogUpdate update(@Nullable CatalogState base) {
         return new CatalogUpdate(this, base);
     }
 
-    /** Makes a state of another one and what has changed since. */
+    /** Publishes a new state that consists of a base state and the changes since. */
     CatalogState publish(@Nullable CatalogState base, RecordSorter changes, long seq, long unixSeconds)
             throws FsException, IOException {
         List<Segment> all = new ArrayList<>(base == null ? List.of() : states.segments(base));
@@ -152,10 +166,10 @@ public final class Catalog {
     }
 
     /**
-     * Makes a state of the same moment that has fewer segments, if it has gathered many: each makes reading slower.
-     * What does not exist any more is left out now and then.
+     * Publishes a state of the same moment with fewer segments, if this one has many: each segment makes reading
+     * slower. A merge of all segments also drops the inodes that no longer exist.
      *
-     * @return the state to go on with
+     * @return the new state, or {@code state} if nothing was merged
      */
     public CatalogState merge(CatalogState state) throws FsException, IOException {
         CatalogMerger.Merged merged = merger.merge(state);
@@ -166,22 +180,22 @@ public final class Catalog {
         return merger;
     }
 
-    /** All that existed at a state, sorted, each key once. One thread. */
+    /** Returns all records that existed at a state, sorted, each key once. The result is not thread-safe. */
     public CatalogSource source(CatalogState state) throws IOException {
         return segments.existing(states.segments(state));
     }
 
-    /** Single inodes and paths of a state, without reading all of it. */
+    /** Returns a lookup for single inodes and paths of a state, which does not read all of the state. */
     public CatalogLookup lookup(CatalogState state) throws IOException {
         return lookup(state, readers());
     }
 
-    /** As {@link #lookup(CatalogState)}, sharing the cache of another one, and so its thread. */
+    /** Returns a lookup that shares the cache of another lookup, and so must be used on the same thread. */
     public CatalogLookup lookup(CatalogState state, CatalogLookup sharing) throws IOException {
         return lookup(state, sharing.readers());
     }
 
-    /** For lookups in several states. */
+    /** Returns a new cache of open segments, for lookups in several states to share. */
     SegmentReaders readers() {
         return new SegmentReaders(segments);
     }
@@ -191,20 +205,20 @@ public final class Catalog {
     }
 
     /**
-     * Begins to remove old states, and the segments that only they need.
+     * Returns a pruner, which removes old states and the segments that only they need.
      *
-     * @param nowSeconds Unix time
-     * @param dryRun only finds out what it would remove
+     * @param nowSeconds the current Unix time
+     * @param dryRun if true, the pruner only reports what it would remove
      */
     public CatalogPruner pruner(long nowSeconds, boolean dryRun) {
         return new CatalogPruner(storage, segments, states, nowSeconds, dryRun);
     }
 
     /**
-     * Reads all states and segments, and compares their checksums.
+     * Reads all states and segments, and verifies their checksums.
      *
-     * @param problems gets a sentence for each damaged one
-     * @return the states that cannot be read whole
+     * @param problems receives a message for each damaged state or segment
+     * @return the states that cannot be read completely
      */
     public List<CatalogState> verify(Consumer<String> problems) throws FsException, IOException {
         Map<Segment, Boolean> sound = new HashMap<>();
@@ -218,7 +232,7 @@ public final class Catalog {
                 found.add(String.valueOf(e.getMessage()));
                 whole = false;
             }
-            // else it was pruned meanwhile
+            // A state that is gone was pruned meanwhile, and is not damaged.
             if (!whole && has(state)) {
                 found.forEach(problems);
                 damaged.add(state);
@@ -227,7 +241,11 @@ public final class Catalog {
         return damaged;
     }
 
-    /** @param known the segments that were read before, and whether they are sound */
+    /**
+     * Verifies segments, and returns whether all are sound.
+     *
+     * @param known the segments that were verified before, with their results; this method adds to it
+     */
     private boolean areSound(List<Segment> some, Map<Segment, Boolean> known, List<String> problems)
             throws FsException, IOException {
         boolean all = true;
@@ -250,15 +268,15 @@ public final class Catalog {
         }
     }
 
-    /** Receives inodes, each with a state in which it has that form. */
+    /** Receives inodes, each with a state that contains the inode in that form. */
     @FunctionalInterface
     public interface StateInodeVisitor {
         void inode(CatalogState state, long ino, CatalogInode inode) throws FsException, IOException;
     }
 
     /**
-     * Gives each inode that exists in some state, in each of its forms and with the latest state that has that form.
-     * Some come more than once. States that are damaged, or are pruned meanwhile, are left out.
+     * Visits each inode that exists in any state, in each form that it has had, with the latest state that has that
+     * form. Some are visited more than once. States that are damaged, or are pruned meanwhile, are skipped.
      */
     public void forEachInode(StateInodeVisitor visitor) throws FsException, IOException {
         CatalogState[] reading = new CatalogState[1];
@@ -270,7 +288,8 @@ public final class Catalog {
             reading[0] = state;
             try {
                 List<Segment> own = states.segments(state);
-                // Many states share a damaged segment, and each would be read from its beginning.
+                // After a failure, verify the segments first: many states may share a damaged one, and each would be
+                // read from its beginning.
                 if (!failed || areSound(own, sound, new ArrayList<>())) {
                     inodes.readEarlier(state, own);
                 }
@@ -281,12 +300,14 @@ public final class Catalog {
         }
     }
 
-    /** Whether a state is still there. Prune removes a state before the contents that only it needs. */
+    /**
+     * Whether a state still exists. Prune removes a state before it removes the contents that only this state needs.
+     */
     public boolean has(CatalogState state) throws IOException {
         return storage.info(state.name()) != null;
     }
 
-    /** Bytes of segments that were written through this object, also by merges. */
+    /** Returns the total size of the segments that this instance has written, including those of merges. */
     public long writtenBytes() {
         return segments.writtenBytes();
     }

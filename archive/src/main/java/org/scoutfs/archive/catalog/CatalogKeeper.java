@@ -18,12 +18,12 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
 /**
- * Keeps the catalog up to date with a volume. One thread calls {@link #update} every so often, and the same or another
- * one {@link #merge}: a large merge takes long, and new states need not wait for it. For the time in which this process
- * has the lock of the store.
+ * Keeps the catalog up to date with a volume, while this process holds the store's lock. One thread calls
+ * {@link #update} periodically. The same or another thread calls {@link #merge}, so that new states need not wait for a
+ * long merge.
  */
 public final class CatalogKeeper implements AutoCloseable {
-    /** How the attributes begin that agents keep on the root directory. They are left out of the catalog. */
+    /** The prefix of the marks that agents set on the root directory. These marks are left out of the catalog. */
     public static final String ROOT_MARKS = "scoutfs.hide.archive_";
 
     private static final int READS = 10;
@@ -34,17 +34,21 @@ public final class CatalogKeeper implements AutoCloseable {
     private final HostClock clock;
     private final RunDigests digests = new RunDigests();
     private final ReentrantLock publishing = new ReentrantLock();
-    /** Changed only under {@link #publishing}. Null: the catalog has to be asked. */
+    /**
+     * The latest state, or null if it must be read from the catalog. Changed only while {@link #publishing} is held.
+     */
     private volatile @Nullable CatalogState latest;
 
-    /** Finding that out again would cost an idle agent a request for each turn. */
+    /**
+     * The last state that was found to need no merge. Checking it again would cost an idle agent a request each time.
+     */
     private volatile @Nullable CatalogState needsNoMerge;
 
     private volatile Costs costs = new Costs(0, 0, 0, 0, 0);
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
 
-    /** The root directory of the latest state, without what setting a mark changes. */
+    /** The root directory of the latest state, encoded without the fields that change when a mark is set. */
     private byte[] rootEssence = new byte[0];
 
     private int firstState;
@@ -57,12 +61,12 @@ public final class CatalogKeeper implements AutoCloseable {
     private long nanos;
 
     /**
-     * What the catalog has cost since the keeper was made.
+     * What keeping the catalog has cost since the keeper was created.
      *
-     * @param records that were written
-     * @param same that were read, but were as before
-     * @param bytes in the store, also by merges
-     * @param nanos that updates took: reading the volume and writing to the store
+     * @param records the number of records written
+     * @param same the number of records that were read but had not changed
+     * @param bytes the bytes written to the store, including those of merges
+     * @param nanos the time that updates took to read the volume and write to the store
      */
     public record Costs(long states, long records, long same, long bytes, long nanos) {}
 
@@ -72,33 +76,37 @@ public final class CatalogKeeper implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** All threads. */
+    /** Returns the costs so far. Any thread may call it. */
     public Costs costs() {
         return costs;
     }
 
-    /** What the next state builds on; null if it is not known. All threads. */
+    /** Returns the state that the next one builds on, or null if it is not known. Any thread may call it. */
     public @Nullable CatalogState latest() {
         return latest;
     }
 
-    /** States with a lower number are no base for the next one: it is complete if there is no other. */
+    /**
+     * Sets the lowest number of a state that the next state may build on. If there is no such state, the next one is
+     * written in full.
+     */
     public void startAt(int number) throws IOException {
         close();
         firstState = number;
     }
 
     /**
-     * Publishes what has changed since the latest state. After a failure, the next call goes on with what was read.
+     * Publishes a state with what has changed since the latest one. After a failure, the next call continues with what
+     * was already read.
      *
-     * @return null if nothing has changed, or if the volume changes so fast that it could not be read as of one moment:
-     *     the next call goes on
+     * @return null if nothing has changed, or if the volume changes too fast to be read as of one moment; the next call
+     *     then continues
      */
     public @Nullable CatalogState update() throws FsException, IOException {
         return read() == Read.CHANGED ? publish() : null;
     }
 
-    /** What a read has found. */
+    /** The result of reading the volume's changes. */
     public enum Read {
         UNCHANGED,
         /** There is a state to publish. */
@@ -107,7 +115,7 @@ public final class CatalogKeeper implements AutoCloseable {
         INCOMPLETE
     }
 
-    /** The first half of {@link #update}; may be repeated. */
+    /** Reads the volume's changes, which is the first half of {@link #update}. It may be called repeatedly. */
     public Read read() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
@@ -131,12 +139,12 @@ public final class CatalogKeeper implements AutoCloseable {
         }
     }
 
-    /** Puts a record in the place of one that {@link #read} has found. */
+    /** Replaces a record that {@link #read} has found, before the state is published. */
     public void replace(CatalogRecord record) throws IOException {
         Objects.requireNonNull(open).add(record);
     }
 
-    /** The second half of {@link #update}. */
+    /** Publishes what was read as a new state, which is the second half of {@link #update}. */
     public CatalogState publish() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
@@ -169,7 +177,7 @@ public final class CatalogKeeper implements AutoCloseable {
         return open;
     }
 
-    /** The latest state, unless it is of an earlier history or cannot be read. */
+    /** Returns the latest state, or null if there is none, it belongs to an earlier history, or it cannot be read. */
     private @Nullable CatalogState soundBase() throws FsException, IOException {
         CatalogState base = catalog.latest();
         if (base == null || base.number() < firstState) {
@@ -178,7 +186,8 @@ public final class CatalogKeeper implements AutoCloseable {
         try {
             CatalogLookup lookup = catalog.lookup(base);
             CatalogInode before = lookup.inode(ROOT);
-            // each read gives it: else each start of an agent would make a state
+            // Each read of the volume returns this record. Remember it, or each start of an agent would publish a
+            // state.
             CatalogRecord rules = lookup.record(0, Kind.VOLUME, 1);
             if (rules != null) {
                 boolean _ = digests.isSame(rules);
@@ -207,8 +216,8 @@ public final class CatalogKeeper implements AutoCloseable {
     }
 
     /**
-     * The volume was set back to an older state: numbers that were given since mean other files now, so nothing of the
-     * states before counts.
+     * Starts an update without a base, because the volume was set back. Inode numbers that were assigned since then
+     * mean other files now, so the earlier states cannot be used.
      */
     private CatalogUpdate beginAnew() throws IOException {
         close();
@@ -221,10 +230,10 @@ public final class CatalogKeeper implements AutoCloseable {
 
     private void take(CatalogUpdate update, CatalogRecord record) throws FsException, IOException {
         if (record.kind() == Kind.VOLUME && record.part() == 0) {
-            // each commit makes another one: that alone is no reason for a new state
+            // Each commit changes the super block, so that alone is no reason for a new state.
             superBlock = record;
         } else if (record.kind() == Kind.INODE && record.ino() == ROOT) {
-            // each state is preceded by a new mark: that alone is no reason for the next one
+            // The agent sets a mark on the root before each state, so that alone is no reason for another state.
             CatalogInode inode = withoutMarks(CatalogInode.decode(record.value()));
             update.add(new CatalogRecord(ROOT, Kind.INODE, 0, inode.encode()));
             records++;
@@ -234,7 +243,7 @@ public final class CatalogKeeper implements AutoCloseable {
                 && digests.isSame(record)) {
             same++;
         } else {
-            // a run without entries may have been dropped by a merge, and be needed again
+            // Always add an empty run of entries: a merge may have dropped it, and it may be needed again.
             update.add(record);
             records++;
             changed |= record.ino() != ROOT;
@@ -255,7 +264,7 @@ public final class CatalogKeeper implements AutoCloseable {
                 publishing.unlock();
             }
         } catch (DamagedObjectException e) {
-            // the state before is lost: what has changed since is not enough
+            // The base state is lost, so the changes since then are not enough. Start again.
             close();
             throw e;
         }
@@ -266,7 +275,7 @@ public final class CatalogKeeper implements AutoCloseable {
         return published;
     }
 
-    /** Merges segments of the latest state if it has gathered many. */
+    /** Merges segments of the latest state if it has many. */
     public void merge() throws FsException, IOException {
         CatalogState state = latest;
         if (state == null || state.equals(needsNoMerge)) {
@@ -287,7 +296,7 @@ public final class CatalogKeeper implements AutoCloseable {
         }
     }
 
-    /** Forgets what was not published. Another update begins with the latest state in the store. */
+    /** Discards the changes that were not published. The next update starts from the latest state in the store. */
     @Override
     public void close() throws IOException {
         publishing.lock();

@@ -18,18 +18,22 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.SuperBlock;
 
-/** Finds single inodes and names of a state. One thread. */
+/** Finds single inodes and names in one state of the catalog. Not thread-safe. */
 public final class CatalogLookup {
-    /** The entry that would lead to the root. */
+    /** A made-up directory entry that leads to the root directory. */
     public static final Entry ROOT = new Entry(0, 1, DirentType.DIRECTORY.code(), new byte[0]);
 
     private final List<Segment> newestFirst;
     private final SegmentReaders readers;
 
-    /** Receives entries. */
+    /** Receives the entries of a directory. */
     @FunctionalInterface
     public interface EntryVisitor {
-        /** @return whether to go on */
+        /**
+         * Is called for each entry.
+         *
+         * @return whether to continue
+         */
         boolean entry(Entry entry) throws FsException, IOException;
     }
 
@@ -54,22 +58,25 @@ public final class CatalogLookup {
         return null;
     }
 
-    /** What the state knows of the volume itself. */
+    /** Returns the volume's super block as the state has it. */
     public SuperBlock superBlock() throws FsException, IOException {
         CatalogRecord record = record(0, Kind.VOLUME, 0);
         if (record == null) {
-            throw new CorruptionException("the catalog has no record of the volume itself");
+            throw new CorruptionException("this state of the catalog lacks the volume's super block");
         }
         return SuperBlock.read(MemorySegment.ofArray(record.value()), 0);
     }
 
-    /** Null if there never was one. One that has been removed may still be found by its number, as it was before. */
+    /**
+     * Returns an inode, or null if the state has no record of it. A removed inode may still be found, as it was before
+     * its removal.
+     */
     public @Nullable CatalogInode inode(long ino) throws FsException, IOException {
         CatalogRecord record = record(ino, Kind.INODE, 0);
         return record == null ? null : CatalogInode.decode(record.value());
     }
 
-    /** The entries of a directory in their order; none if it is no directory. */
+    /** Visits the entries of a directory in order. Visits nothing if the inode is not a directory. */
     public void entries(long ino, EntryVisitor visitor) throws FsException, IOException {
         Cursor cursor = cursor(ino);
         Entry entry = cursor.next();
@@ -78,12 +85,12 @@ public final class CatalogLookup {
         }
     }
 
-    /** As {@link #entries}, one at a time. */
+    /** Returns a cursor that yields the entries of a directory one at a time. */
     public Cursor cursor(long ino) throws FsException, IOException {
         return cursor(ino, 0);
     }
 
-    /** From the first entry at or after a position on. */
+    /** Returns a cursor that starts at the first entry at or after a position in the directory. */
     public Cursor cursor(long ino, long position) throws FsException, IOException {
         CatalogInode inode = inode(ino);
         List<CatalogInode.Run> runs =
@@ -91,7 +98,7 @@ public final class CatalogLookup {
         return new Cursor(ino, runs == null ? List.of() : runs, position);
     }
 
-    /** A place in a directory. */
+    /** Iterates over the entries of a directory. */
     public final class Cursor {
         private final long ino;
         private final List<CatalogInode.Run> runs;
@@ -106,7 +113,7 @@ public final class CatalogLookup {
             this.runs = runs;
         }
 
-        /** Null after the last one. */
+        /** Returns the next entry, or null after the last one. */
         public @Nullable Entry next() throws FsException, IOException {
             while (!part.hasNext() && run < runs.size()) {
                 partsRead = Math.max(
@@ -127,7 +134,7 @@ public final class CatalogLookup {
         }
     }
 
-    /** Null if a directory has no such name. */
+    /** Returns the entry with the given name in a directory, or null if there is none. */
     public @Nullable Entry entry(long directory, byte[] name) throws FsException, IOException {
         List<Entry> found = new ArrayList<>(1);
         entries(directory, entry -> !Arrays.equals(entry.name(), name) || !found.add(entry));
@@ -135,9 +142,9 @@ public final class CatalogLookup {
     }
 
     /**
-     * Follows names from the root, not through symbolic links.
+     * Resolves a path from the root, without following symbolic links.
      *
-     * @return the entries that were found: as many as there are names if the path exists
+     * @return the entries that were found: one for each name if the path exists
      */
     public List<Entry> path(List<byte[]> names) throws FsException, IOException {
         List<Entry> found = new ArrayList<>();

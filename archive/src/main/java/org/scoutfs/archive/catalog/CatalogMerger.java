@@ -8,14 +8,19 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 
-/** Makes one segment of several. States may be published meanwhile. All threads. */
+/** Merges several segments into one. States may be published meanwhile. Thread-safe. */
 final class CatalogMerger {
     private static final MergeRule RULE = new MergeRule(4);
 
     private final StoredSegments segments;
     private final StoredStates states;
 
-    /** Segments of a state, and the one that has their records; null if nothing in them exists any more. */
+    /**
+     * The result of a merge.
+     *
+     * @param old the segments that were merged
+     * @param one the segment that has their records; null if nothing in them exists any more
+     */
     record Merged(List<Segment> old, @Nullable Segment one) {}
 
     CatalogMerger(StoredSegments segments, StoredStates states) {
@@ -23,7 +28,9 @@ final class CatalogMerger {
         this.states = states;
     }
 
-    /** May take long. Null if a state has not gathered many segments. */
+    /**
+     * Merges segments of a state, which may take long. Returns null if the state has too few segments to need a merge.
+     */
     @Nullable
     Merged merge(CatalogState state) throws FsException, IOException {
         List<Segment> all = states.segments(state);
@@ -32,17 +39,17 @@ final class CatalogMerger {
             return null;
         }
         List<Segment> some = all.subList(0, due);
-        // with the oldest among them, nothing comes to light where a record is left out
+        // Records may be dropped only if the oldest segment is included. Otherwise an older record could reappear.
         CatalogSource records = due == all.size() ? segments.existing(some) : segments.all(some);
         long unpacked = some.stream().mapToLong(Segment::unpacked).sum();
         return new Merged(some, segments.write(records, unpacked));
     }
 
     /**
-     * Makes a state of the same moment that has the merged segment.
+     * Publishes a state of the same moment in which the merged segment replaces the old ones.
      *
-     * @param state the one that was merged for, or made from it
-     * @return the state to go on with
+     * @param state the state that was merged, or a later one built on it
+     * @return the new state, or {@code state} if it no longer has the old segments
      */
     CatalogState replace(CatalogState state, Merged merged) throws IOException {
         List<Segment> all = new ArrayList<>(states.segments(state));

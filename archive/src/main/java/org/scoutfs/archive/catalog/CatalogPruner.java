@@ -14,8 +14,8 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**
- * Removes states, and then segments that no state names. The order matters, see the package page. In between it gives
- * the inodes of the states that stay. One thread.
+ * Removes states, and then the segments that no state refers to. The order matters: see the package page. Between these
+ * steps it can visit the inodes of the states that stay. Not thread-safe.
  */
 public final class CatalogPruner {
     private final ObjectStorage storage;
@@ -27,7 +27,7 @@ public final class CatalogPruner {
     private final List<CatalogState> removed = new ArrayList<>();
     private LatestState.@Nullable Previous previous;
 
-    /** A state that stays cannot be read, so what it needs is unknown. */
+    /** A state that is to be kept cannot be read, so it is unknown which copies and segments it needs. */
     public static final class DamagedStateException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -40,7 +40,7 @@ public final class CatalogPruner {
             this.latest = latest;
         }
 
-        /** The time of the state; all later ones are sound. */
+        /** Returns the time of the damaged state. All later states are sound. */
         public long unixSeconds() {
             return unixSeconds;
         }
@@ -58,7 +58,10 @@ public final class CatalogPruner {
         this.dryRun = dryRun;
     }
 
-    /** Removes states that are older than a time, or closer to each other than is of use. The latest state stays. */
+    /**
+     * Removes the states that are older than {@code keepSeconds}, and thins out old ones that are close together. The
+     * latest state always stays.
+     */
     public void removeStates(long keepSeconds) throws IOException {
         List<Retention.Stored> all = list();
         StoreHistory history = StoreHistory.read(storage);
@@ -84,7 +87,10 @@ public final class CatalogPruner {
         return all;
     }
 
-    /** The state that was published before the volume was read for the latest one. Merges repeat a seq. */
+    /**
+     * Returns the state that was published before the volume was read for the latest state, or null. States from merges
+     * repeat a seq, so the first state with that seq is taken.
+     */
     private LatestState.@Nullable Previous previous(List<Retention.Stored> all, int firstState) throws IOException {
         Retention.Stored found = null;
         for (Retention.Stored one : all) {
@@ -105,16 +111,17 @@ public final class CatalogPruner {
         }
     }
 
-    /** Listed again: others may have published meanwhile. */
+    /** Returns the states that stay. Lists them again, because other processes may have published more meanwhile. */
     private List<Retention.Stored> kept() throws IOException {
         Set<CatalogState> gone = Set.copyOf(removed);
         return list().stream().filter(one -> !gone.contains(one.state())).toList();
     }
 
     /**
-     * Gives each inode that exists in a state that stays, in each of its forms, in no order and some more than once.
+     * Visits each inode that exists in a state that stays, in each form that it has had. The order is undefined, and
+     * some are visited more than once.
      *
-     * @return null if there is no state
+     * @return the latest state, or null if there is no state
      */
     public @Nullable LatestState forEachKeptInode(Catalog.InodeVisitor visitor)
             throws IOException, DamagedStateException {
@@ -140,7 +147,10 @@ public final class CatalogPruner {
         return latest;
     }
 
-    /** Removes no segment while the list of a state that stays cannot be read. */
+    /**
+     * Removes the segments that no kept state refers to and that are older than a day. Removes none if a kept state
+     * cannot be read.
+     */
     public Pruned removeSegments() throws IOException {
         Set<String> named;
         try {

@@ -8,16 +8,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment of which the catalog has all names and inodes. All of it is in the name of its object, so a list of names is
- * a list of states.
+ * One moment for which the catalog has all names and inodes. All four values are in the name of the state's object, so
+ * listing the objects lists the states.
  *
- * @param unixSeconds when it was, by a clock that may have been wrong
- * @param number one more than that of the state before: the order of states
- * @param seq up to which changes of the volume are in it; unsigned
- * @param id tells states apart that two agents published at once
+ * @param unixSeconds the time of the moment, by a clock that may have been wrong
+ * @param number one more than that of the previous state; it defines the order of states
+ * @param seq the last of the volume's changes that the state includes; unsigned
+ * @param id distinguishes states that two agents published at the same time
  */
 public record CatalogState(long unixSeconds, int number, long seq, long id) implements Comparable<CatalogState> {
-    /** Orders the states of different stores, whose numbers cannot be compared. */
+    /** Orders states by time, newest first. It is for states of different stores, whose numbers cannot be compared. */
     public static final Comparator<CatalogState> NEWEST_FIRST = Comparator.comparingLong(CatalogState::unixSeconds)
             .thenComparingLong(CatalogState::seq)
             .reversed();
@@ -27,7 +27,7 @@ public record CatalogState(long unixSeconds, int number, long seq, long id) impl
     private static final Pattern NAME =
             Pattern.compile(Pattern.quote(FOLDER) + "(\\d{12})-([0-9a-f]{8})-([0-9a-f]{16})-([0-9a-f]{16})");
 
-    /** Null if an object of this name is none. */
+    /** Parses the name of a state's object. Returns null if it is not such a name. */
     static @Nullable CatalogState parse(String name) {
         Matcher m = NAME.matcher(name);
         return m.matches()

@@ -6,8 +6,8 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
 
 /**
- * Changes that become a new state of a catalog. Nothing of it counts, and nothing is in the store, before it is
- * published. One thread.
+ * Collects the changes that become a new state of a catalog. Nothing is written to the store before they are published.
+ * Not thread-safe.
  */
 public final class CatalogUpdate implements AutoCloseable {
     private static final long MEMORY_BYTES = 64 << 20;
@@ -26,28 +26,33 @@ public final class CatalogUpdate implements AutoCloseable {
         this.records = new RecordSorter(memoryBytes);
     }
 
-    /** In any order. A later record replaces an earlier one of the same key, and that of the state before. */
+    /**
+     * Adds a record, in any order. It replaces any record with the same key that was added earlier or is in the base
+     * state.
+     */
     public void add(CatalogRecord record) throws IOException {
         records.add(record);
     }
 
     /**
-     * Makes the state before and all that was added a new state, durable on return. After a failure it may be called
-     * again.
+     * Publishes the base state plus the added records as a new state, which is durable on return. It may be called
+     * again after a failure.
      *
-     * @param seq up to which changes of the volume are in it
-     * @param unixSeconds of which moment it is
+     * @param seq the last of the volume's changes that the state includes
+     * @param unixSeconds the moment that the state describes
      */
     public CatalogState publish(long seq, long unixSeconds) throws FsException, IOException {
         return publish(base, seq, unixSeconds);
     }
 
-    /** As {@link #publish(long, long)}, on top of another state that has the same records as that before. */
+    /**
+     * Publishes like {@link #publish(long, long)}, but on top of another state that has the same records as the base.
+     */
     CatalogState publish(@Nullable CatalogState on, long seq, long unixSeconds) throws FsException, IOException {
         return catalog.publish(on, records, seq, unixSeconds);
     }
 
-    /** Without {@link #publish} all that was added is forgotten. */
+    /** Frees the added records. Those that were not published are lost. */
     @Override
     public void close() throws IOException {
         records.close();

@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inode numbers, a bit each, in groups of 65536 that have 8 KiB. Volumes give numbers one after another, so a billion
- * files take about 128 MiB. Groups beyond {@link #GROUPS_IN_MEMORY} are in a mapped temporary file. One thread.
+ * A set of inode numbers with one bit each, in groups of 65536 numbers that take 8 KiB. Volumes assign numbers in
+ * sequence, so a billion files take about 128 MiB. Groups beyond {@link #GROUPS_IN_MEMORY} are kept in a mapped
+ * temporary file. Not thread-safe.
  */
 public final class InodeSet {
-    /** 128 MiB. */
+    /** The number of groups that are kept on the heap. They take 128 MiB. */
     static final int GROUPS_IN_MEMORY = 16 << 10;
 
     private static final int GROUP_BITS = 16;
@@ -59,7 +60,7 @@ public final class InodeSet {
         return (int) (ino >>> 6) & WORDS - 1;
     }
 
-    /** Whether it was not there. */
+    /** Adds an inode number. Returns whether it was new to the set. */
     public boolean add(long ino) throws IOException {
         MemorySegment group = group(ino >>> GROUP_BITS);
         if (group == null) {
@@ -79,7 +80,7 @@ public final class InodeSet {
         }
     }
 
-    /** The first one that is not less, 0 if there is none. */
+    /** Returns the lowest number in the set that is at least {@code from}, or 0 if there is none. */
     public long next(long from) {
         int word = wordOf(from);
         long mask = -1L << from;
@@ -112,12 +113,15 @@ public final class InodeSet {
         return group;
     }
 
-    /** Writes zeros first: a disk that is full has to be told by an exception, not by a store into memory. */
+    /**
+     * Maps a new temporary file for more groups. Fills it with zeros first, so that a full disk causes an exception
+     * here and not a fault in a later memory access.
+     */
     private void mapMore() throws IOException {
         try (TemporaryFile file = new TemporaryFile()) {
             ByteBuffer zeros = ByteBuffer.allocate(GROUP_BYTES * GROUPS_AT_ONCE);
             file.write(zeros);
-            // lives as long as this set is in use
+            // The mapping stays until this set is garbage collected.
             mapped = file.channel().map(FileChannel.MapMode.READ_WRITE, 0, zeros.capacity(), Arena.ofAuto());
             mappedUsed = 0;
         }

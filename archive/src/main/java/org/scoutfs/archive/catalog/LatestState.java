@@ -7,7 +7,10 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
-/** The latest state as prune has read it: it limits what later states can name. One thread. */
+/**
+ * The latest state as prune has read it. Prune concludes from it which copies later states can still refer to. Not
+ * thread-safe.
+ */
 public final class LatestState {
     private final CatalogState state;
     private final InodeSet existing;
@@ -16,9 +19,9 @@ public final class LatestState {
     private @Nullable CatalogLookup previous;
 
     /**
-     * A state that was published before the volume was read for the latest one.
+     * The state that was published before the volume was read for the latest one.
      *
-     * @param storedSeconds by the clock of the store
+     * @param storedSeconds when it was written, by the clock of the store
      */
     record Previous(List<Segment> segments, long storedSeconds) {}
 
@@ -42,22 +45,28 @@ public final class LatestState {
         return state;
     }
 
-    /** By the clock of the store: an object with an earlier time was complete when the volume was read. */
+    /**
+     * Returns a time, by the store's clock, before the volume was read for this state. An object with an earlier time
+     * was complete by then.
+     */
     public long readAfterSeconds() {
         return readAfterSeconds;
     }
 
-    /** Whether an entry leads to an inode. */
+    /** Whether an inode exists in this state: a path leads to it from the root. */
     public boolean exists(long ino) {
         return existing.contains(ino);
     }
 
-    /** Null if it does not {@linkplain #exists exist}. */
+    /** Returns an inode, or null if it does not {@linkplain #exists exist} in this state. */
     public @Nullable CatalogInode inode(long ino) throws FsException, IOException {
         return exists(ino) ? lookup.inode(ino) : null;
     }
 
-    /** Whether an inode is known to have been made before the state. Merges forget those that were removed. */
+    /**
+     * Whether an inode is known to have been created before this state. The answer may be false for a removed inode,
+     * because merges drop those.
+     */
     public boolean wasMade(long ino) throws FsException, IOException {
         if (lookup.inode(ino) != null) {
             return true;
@@ -70,7 +79,7 @@ public final class LatestState {
         }
     }
 
-    /** All inodes that were made before the state have a lower number. */
+    /** Returns the volume's next inode number. All inodes that were created before this state have a lower one. */
     public long nextIno() throws FsException, IOException {
         return lookup.superBlock().nextIno();
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 
-/** Sorted records in memory, each key once. */
+/** A cursor over a sorted list of records in memory, in which each key occurs once. */
 final class ListCursor implements RecordCursor {
     private final List<CatalogRecord> records;
     private int at;
@@ -13,7 +13,7 @@ final class ListCursor implements RecordCursor {
         this.records = records;
     }
 
-    /** The first record that is not before a key, or the number of records. */
+    /** Returns the index of the first record at or after a key, or the size of the list if there is none. */
     static int find(List<CatalogRecord> records, CatalogRecord key) {
         int low = 0;
         int high = records.size();

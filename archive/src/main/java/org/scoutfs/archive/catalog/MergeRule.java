@@ -3,14 +3,14 @@ package org.scoutfs.archive.catalog;
 import java.util.List;
 
 /**
- * Which segments to make one of. Sizes are in tiers, each {@code similar} times the one below. The newest segments are
- * merged when there are as many as that, counted from the newest of the largest tier among them: so no tier gathers
- * more, and a record is written again about once in each tier.
+ * Decides which segments to merge. Sizes fall into tiers, each {@code similar} times as large as the one below. The
+ * newest segments are merged when there are {@code similar} of them, counted from the newest segment of the largest
+ * tier among them. So no tier collects more than that, and a record is rewritten about once per tier.
  */
 record MergeRule(int similar) {
     private static final long SMALLEST = 16 << 10;
 
-    /** How many of the newest ones to merge; 0 if there are few. */
+    /** Returns how many of the newest segments to merge; 0 if no merge is due. */
     int due(List<Segment> newestFirst) {
         int due = 0;
         int largest = -1;

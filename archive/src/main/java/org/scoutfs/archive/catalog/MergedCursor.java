@@ -7,13 +7,13 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 
-/** The records of several cursors as one, each key once: that of the newest cursor that has it. */
+/** Merges several cursors into one. If several have the same key, it returns only the record of the newest cursor. */
 final class MergedCursor implements RecordCursor {
     private final List<Input> all = new ArrayList<>();
     private final PriorityQueue<Input> waiting;
     private @Nullable CatalogRecord record;
 
-    /** A cursor that is not at its end while it is in the queue. */
+    /** One of the merged cursors, with its current record. It is in the queue until it reaches its end. */
     private static final class Input implements Comparable<Input> {
         private final RecordCursor cursor;
         private final int age;
@@ -26,14 +26,18 @@ final class MergedCursor implements RecordCursor {
         }
 
         @Override
-        @SuppressWarnings("NullAway") // those in the queue have a record
+        @SuppressWarnings("NullAway") // each input in the queue has a record
         public int compareTo(Input other) {
             int byKey = RecordKeys.compare(record, other.record);
             return byKey != 0 ? byKey : Integer.compare(age, other.age);
         }
     }
 
-    /** @param newestFirst stand at their first records */
+    /**
+     * Creates a cursor at the first of the merged records.
+     *
+     * @param newestFirst the cursors to merge, each at its first record
+     */
     MergedCursor(List<? extends RecordCursor> newestFirst) throws IOException {
         for (RecordCursor cursor : newestFirst) {
             all.add(new Input(cursor, all.size()));
@@ -60,7 +64,7 @@ final class MergedCursor implements RecordCursor {
         return record;
     }
 
-    /** The cursors stand behind the record that this one stands at. */
+    /** Moves to the next record. The input cursors are always already past this cursor's current record. */
     @Override
     public void next() throws IOException {
         Input newest = waiting.peek();

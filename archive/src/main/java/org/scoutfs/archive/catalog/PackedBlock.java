@@ -30,7 +30,7 @@ final class PackedBlock {
     private static final int UNPACKED = 8;
     private static final int LEVEL = 12;
 
-    /** Says what is wrong with a block. */
+    /** A block is damaged. The message says how, as words that follow "its block at N". */
     static final class DamagedBlockException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -41,7 +41,11 @@ final class PackedBlock {
 
     private PackedBlock() {}
 
-    /** @param effort of {@link Deflater}; 0 does not compress */
+    /**
+     * Encodes records as a block.
+     *
+     * @param effort the compression level of {@link Deflater}; 0 does not compress
+     */
     static byte[] pack(List<CatalogRecord> records, int level, int effort, long segment, long position) {
         byte[] unpacked = RecordBytes.encode(records);
         byte[] block = new byte[HEADER + unpacked.length];
@@ -59,7 +63,7 @@ final class PackedBlock {
         return block;
     }
 
-    /** The length of the compressed bytes; 0 if they would not be fewer. */
+    /** Compresses the body of a block. Returns its new length, or 0 if compression would not make it shorter. */
     private static int deflate(byte[] from, byte[] to, int effort) {
         Deflater deflater = new Deflater(effort);
         try {
@@ -82,24 +86,30 @@ final class PackedBlock {
         return (int) crc.getValue();
     }
 
-    /** The length of a block of which at least the header is there, as the header says: it may be damaged. */
+    /**
+     * Returns the length of a block according to its header, which may be damaged. The buffer needs only the header.
+     */
     static long length(ByteBuffer block) {
         return HEADER + Le.u32(MemorySegment.ofBuffer(block), LENGTH);
     }
 
-    /** Of a block that was unpacked before. */
+    /** Returns the level of a block. Call it only after {@link #unpack} has verified the block. */
     static int level(ByteBuffer block) {
         return Le.u8(MemorySegment.ofBuffer(block), LEVEL);
     }
 
-    /** @param block from its position to its limit */
+    /**
+     * Verifies a block and decodes its records.
+     *
+     * @param block holds the block between its position and its limit
+     */
     static List<CatalogRecord> unpack(ByteBuffer block, long segment, long position) throws DamagedBlockException {
         ByteBuffer all = block.slice();
         MemorySegment header = MemorySegment.ofBuffer(all);
         if (all.limit() < HEADER
                 || length(all) != all.limit()
                 || Le.i32(header, 0) != checksum(all, segment, position)) {
-            throw new DamagedBlockException("has another checksum than when it was written");
+            throw new DamagedBlockException("has a wrong checksum");
         }
         byte[] body = new byte[all.limit() - HEADER];
         all.get(HEADER, body);

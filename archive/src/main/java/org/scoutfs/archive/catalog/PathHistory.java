@@ -12,50 +12,50 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 
 /**
- * What a path was at all states. Only few of them are read: within one history the position of an entry is never used
- * again, and an inode that changes gets another version; so if two states have the same of all these, nothing has
- * happened in between. One thread.
+ * Finds how one path has changed over all states of the catalog, by a binary search that reads only a few of them.
+ * Within one history the position of a directory entry is never reused, and an inode that changes gets a new version.
+ * So if positions and versions are equal in two states, nothing has happened in between. Not thread-safe.
  */
 public final class PathHistory {
-    /** What the store has of a file. */
+    /** What kind of copy the store has of a file's contents. */
     public enum Stored {
         NOT,
-        /** Only an interim copy. */
+        /** The store has only an interim copy. */
         INTERIM,
         ARCHIVED
     }
 
-    /** Knows which contents are in the store. */
+    /** Finds out what kind of copy the store has of an inode's contents. */
     @FunctionalInterface
     public interface StoredContents {
         Stored of(long ino, CatalogInode inode);
     }
 
-    /** Says which inodes a search is for. */
+    /** Selects the inodes that a search is for. */
     @FunctionalInterface
     public interface Wanted {
         boolean test(long ino, CatalogInode inode) throws IOException;
     }
 
-    /** Which path it is, and what may be shown of it. */
+    /** Defines the path, and which of its details the caller may see. */
     public interface View {
-        /** How many entries lead from the root to it. */
+        /** Returns the number of directory entries between the root and the end of the path. */
         int length();
 
-        /** Those that a state has, from the root on. */
+        /** Returns the entries of the path that exist in a state, starting at the root. */
         List<Entry> entries(CatalogLookup state) throws FsException, IOException;
 
-        /** False: a path that has this inode counts as missing. */
+        /** Whether the caller may see an inode. If not, a path that leads to it counts as missing. */
         default boolean shows(CatalogInode inode) {
             return true;
         }
 
-        /** Of an entry that a state has for it in its former directory. */
+        /** Whether the caller may see the new name of an inode that was renamed within its directory. */
         default boolean showsNewName(CatalogLookup state, long directory, Entry entry) throws FsException, IOException {
             return true;
         }
 
-        /** What a {@link Moment} keeps of an inode. */
+        /** Returns the part of an inode that a {@link Moment} may show. */
         default CatalogInode shown(CatalogInode inode) {
             return inode;
         }
@@ -73,23 +73,23 @@ public final class PathHistory {
         }
     }
 
-    /** What has become of a path. */
+    /** How a path has changed. */
     public enum Change {
-        /** It is there, new or with other attributes or contents than before. */
+        /** The path exists, and is new or has other attributes or contents than before. */
         THERE,
-        /** Its inode has another name now, or had several. */
+        /** The path is gone, but its inode was renamed or has other names. */
         RENAMED,
         REMOVED
     }
 
     /**
-     * A path at the first state that has it so.
+     * One change of a path, with the first state that shows it.
      *
-     * @param inode if it is there, else what it was before
-     * @param stored what the store had of its contents
-     * @param name the new one in the same directory, if it was renamed there
+     * @param inode the inode at the path; if the path is gone, the inode as it was before
+     * @param stored what kind of copy the store had of its contents
+     * @param name the new name if it was renamed within its directory, otherwise null
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
     public record Moment(
             CatalogState state, Change change, long ino, CatalogInode inode, Stored stored, byte @Nullable [] name) {}
 
@@ -100,7 +100,13 @@ public final class PathHistory {
     private final List<Moment> moments = new ArrayList<>();
     private int limit = Integer.MAX_VALUE;
 
-    /** @param entries as many as there are names if it is complete; it is found if it is shown, too */
+    /**
+     * The path as one state has it.
+     *
+     * @param entries the entries that exist, starting at the root
+     * @param complete whether there is an entry for each name of the path
+     * @param found whether the path is complete and the view shows its inode
+     */
     private record Resolved(
             CatalogState state,
             List<Entry> entries,
@@ -113,7 +119,7 @@ public final class PathHistory {
                     : entries.getLast().ino();
         }
 
-        /** Whether it was the same at all states between this one and another one. */
+        /** Whether the path was the same in all states between this one and another one. */
         boolean isUnchanged(Resolved other) {
             return found == other.found && isSamePlace(other) && (complete ? isSameInode(other) : hadNoNewName(other));
         }
@@ -147,8 +153,10 @@ public final class PathHistory {
     }
 
     /**
-     * @param names from the root to the path
-     * @param stored by the attributes of an inode
+     * Creates a search for a path that is given by its names.
+     *
+     * @param names the components of the path, starting at the root
+     * @param stored finds out from an inode's attributes what the store has of its contents
      */
     public PathHistory(Catalog catalog, List<byte[]> names, StoredContents stored) {
         this(catalog, new FromRoot(List.copyOf(names)), stored);
@@ -162,9 +170,9 @@ public final class PathHistory {
     }
 
     /**
-     * The states at which it was another one than before, in their order; none if no state has it.
+     * Returns the changes of the path, oldest first; none if no state has the path.
      *
-     * @param damaged states that are left out
+     * @param damaged the states to skip
      */
     public List<Moment> moments(Set<CatalogState> damaged) throws FsException, IOException {
         moments.clear();
@@ -189,10 +197,10 @@ public final class PathHistory {
     }
 
     /**
-     * As {@link #moments}, so many at a time.
+     * Returns the next {@code count} changes of the path, as one page of {@link #moments}.
      *
-     * @param states of one history, at least one
-     * @param after the number of the state of the last page's last moment; -1 at first
+     * @param states the states of one history, at least one
+     * @param after the number of the state in the last moment of the previous page; -1 for the first page
      */
     public List<Moment> page(List<CatalogState> states, int after, int count) throws FsException, IOException {
         moments.clear();
@@ -208,9 +216,9 @@ public final class PathHistory {
     }
 
     /**
-     * The last state that has the path with a wanted inode; null if there is none.
+     * Returns the last state in which the path leads to a wanted inode, or null if there is none.
      *
-     * @param states of one history
+     * @param states the states of one history
      */
     public @Nullable CatalogState last(List<CatalogState> states, Wanted wanted) throws FsException, IOException {
         if (states.isEmpty()) {
@@ -227,7 +235,11 @@ public final class PathHistory {
         return resolved.found && resolved.last != null && wanted.test(resolved.ino(), resolved.last);
     }
 
-    /** @param after does not fit */
+    /**
+     * Searches between two states for the last one with a wanted inode. Returns null if there is none.
+     *
+     * @param after the path in the state at index {@code to}, which is known not to match
+     */
     private @Nullable CatalogState lastBefore(
             List<CatalogState> states, int from, Resolved before, int to, Resolved after, Wanted wanted)
             throws FsException, IOException {
@@ -302,7 +314,10 @@ public final class PathHistory {
                 && stored.of(ino, one) == stored.of(ino, other);
     }
 
-    /** An inode that was removed is as it was before: nothing says that it has gone. */
+    /**
+     * Adds the moment at which the path disappeared. The record of a removed inode stays unchanged, so only an inode
+     * that has changed can count as renamed.
+     */
     private void addGone(Resolved before, Resolved after, boolean sameHistory) throws FsException, IOException {
         CatalogInode was = Objects.requireNonNull(before.last);
         CatalogLookup lookup = catalog.lookup(after.state, readers);

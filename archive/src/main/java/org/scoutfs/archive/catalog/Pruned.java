@@ -3,10 +3,10 @@ package org.scoutfs.archive.catalog;
 import java.util.List;
 
 /**
- * What was removed from a catalog, or would be.
+ * What prune has removed from a catalog, or would remove in a dry run.
  *
- * @param segments objects that only these states needed, or none
- * @param bytes of the segments
+ * @param segments the names of the segments that no remaining state needs
+ * @param bytes the total size of those segments
  */
 public record Pruned(List<CatalogState> states, List<String> segments, long bytes) {
     public Pruned {

@@ -11,12 +11,12 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 
 /**
- * Tells the records of what exists from those that are left from before: an inode exists if an entry leads to it from
- * the root. One thread.
+ * Separates the records of existing inodes from leftover ones. An inode exists if a path leads to it from the root. Not
+ * thread-safe.
  *
- * <p>Directories are read in the order of their numbers, and nothing between them. One that has been moved below a
- * younger one is found behind its place, and read in the next pass; so there are as many passes as there are such moves
- * on one path.
+ * <p>Directories are read in the order of their inode numbers, and other inodes are skipped. A directory that was moved
+ * into one with a higher number is discovered too late for the current pass, and is read in the next. So each such move
+ * along one path costs another pass.
  */
 final class Reachable {
     private static final long ROOT = 1;
@@ -24,7 +24,7 @@ final class Reachable {
     private final InodeSet inodes = new InodeSet();
     private final InodeSet unread = new InodeSet();
 
-    /** Gives all records, from those of an inode on. */
+    /** Opens a cursor over all records, starting at those of a given inode. */
     @FunctionalInterface
     interface Records {
         RecordCursor from(long ino) throws IOException;
@@ -62,7 +62,7 @@ final class Reachable {
         return new Filter();
     }
 
-    /** Says of each record, in their order, whether it is of something that exists. */
+    /** Tests whether each record belongs to something that exists. The records must be passed in key order. */
     final class Filter {
         private @Nullable CatalogRecord inode;
         private @Nullable List<CatalogInode.Run> runs;

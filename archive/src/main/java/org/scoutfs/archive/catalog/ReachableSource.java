@@ -6,7 +6,10 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 
-/** Records without those of what does not exist any more. What exists is found out once. One thread. */
+/**
+ * A source of records that leaves out those of inodes that no longer exist. It computes the set of existing inodes only
+ * once. Not thread-safe.
+ */
 final class ReachableSource implements CatalogSource {
     private final Reachable.Records records;
     private @Nullable Reachable reachable;

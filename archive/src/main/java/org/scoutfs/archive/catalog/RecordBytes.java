@@ -8,8 +8,8 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 
 /**
- * The records of one block as bytes that compress well: inodes resemble each other at the same places, so these stand
- * together.
+ * Encodes the records of one block as bytes that compress well. Inodes have similar bytes at the same offsets, so those
+ * bytes are stored next to each other.
  *
  * <pre>
  * number of records, width         numbers of 7 bits a byte, the lowest first; the top bit says that more follow
@@ -21,7 +21,7 @@ import org.scoutfs.catalog.CatalogRecord.Kind;
 final class RecordBytes {
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** More than a record takes beside its value. */
+    /** An upper bound for the bytes that an encoded record takes in addition to its value. */
     static final int OVERHEAD = 32;
 
     private RecordBytes() {}
@@ -78,7 +78,11 @@ final class RecordBytes {
         out.write((int) rest);
     }
 
-    /** @throws RuntimeException if these are not the bytes of records */
+    /**
+     * Decodes the records of a block.
+     *
+     * @throws RuntimeException if the bytes are malformed
+     */
     static List<CatalogRecord> decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int count = Math.toIntExact(number(in));

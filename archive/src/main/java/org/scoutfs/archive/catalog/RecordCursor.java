@@ -6,19 +6,19 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 
-/** Records in their order, one at a time. One thread. */
+/** Iterates over catalog records in key order. Not thread-safe. */
 interface RecordCursor {
-    /** The record that it stands at; null behind the last one. */
+    /** Returns the current record, or null after the last one. */
     @Nullable
     CatalogRecord get();
 
-    /** Goes on by one record; not behind the last one. */
+    /** Moves to the next record. Must not be called when the cursor is already past the last one. */
     void next() throws IOException;
 
-    /** Goes on to the first record that is not before a key. Stays if it is there or behind already. */
+    /** Moves forward to the first record at or after a key. Does not move if the cursor is already there or further. */
     void seek(CatalogRecord key) throws IOException;
 
-    /** Gives the rest. */
+    /** Passes the remaining records of a cursor to a visitor. */
     static void forEach(RecordCursor cursor, CatalogSource.Visitor visitor) throws FsException, IOException {
         for (CatalogRecord record = cursor.get(); record != null; record = cursor.get()) {
             visitor.record(record);

@@ -3,7 +3,7 @@ package org.scoutfs.archive.catalog;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 
-/** Keys of records, written as records without a value. */
+/** Creates and compares the keys of catalog records. A key is represented as a record without a value. */
 final class RecordKeys {
     private static final byte[] NONE = new byte[0];
 
@@ -13,7 +13,7 @@ final class RecordKeys {
         return new CatalogRecord(ino, kind, part, NONE);
     }
 
-    /** Before all records of an inode. */
+    /** Returns a key that sorts before all records of an inode. */
     static CatalogRecord first(long ino) {
         return of(ino, Kind.VOLUME, 0);
     }

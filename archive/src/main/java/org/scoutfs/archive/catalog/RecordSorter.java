@@ -8,14 +8,14 @@ import java.util.List;
 import org.scoutfs.catalog.CatalogRecord;
 
 /**
- * Takes records in any order and gives them sorted, the last one of each key. What memory does not hold is in temporary
- * files as sorted runs. One thread.
+ * Sorts records that are added in any order, and keeps the last one of each key. Records that do not fit into memory go
+ * to temporary files as sorted runs. Not thread-safe.
  */
 final class RecordSorter implements AutoCloseable {
-    /** Objects and arrays around a value, at most. */
+    /** An upper bound for the heap memory that a record takes in addition to its value. */
     private static final int OBJECT_BYTES = 96;
 
-    /** Of deflate: the disk has to hold less, and takes no longer. */
+    /** The deflate level for temporary files. It saves disk space at no cost in time. */
     private static final int EFFORT = 1;
 
     private static final int RUN_READ_BYTES = 1 << 20;
@@ -27,7 +27,7 @@ final class RecordSorter implements AutoCloseable {
     private long unpacked;
     private final Deque<Run> runs = new ArrayDeque<>();
 
-    /** Sorted records in a file. */
+    /** A temporary file with sorted records. */
     private record Run(TemporaryFile file, Segment segment) {
         RecordCursor cursor() throws IOException {
             return new SegmentCursor(
@@ -48,7 +48,7 @@ final class RecordSorter implements AutoCloseable {
         }
     }
 
-    /** Not less than the records take without compression. */
+    /** Returns an upper bound for the uncompressed size of the added records. */
     long unpacked() {
         return unpacked;
     }
@@ -71,7 +71,7 @@ final class RecordSorter implements AutoCloseable {
     }
 
     private List<CatalogRecord> sortRecent() {
-        // stable: the last one of a key stays the last
+        // The sort is stable, so the last record of each key stays last.
         recent.sort(RecordKeys::compare);
         List<CatalogRecord> last = new ArrayList<>(recent.size());
         for (CatalogRecord record : recent) {
@@ -106,7 +106,7 @@ final class RecordSorter implements AutoCloseable {
         return cursors;
     }
 
-    /** All that was added. May be asked for again. */
+    /** Returns a cursor over all added records, in key order. It may be called repeatedly. */
     RecordCursor sorted() throws IOException {
         recent = sortRecent();
         List<RecordCursor> cursors = new ArrayList<>(List.of(new ListCursor(recent)));

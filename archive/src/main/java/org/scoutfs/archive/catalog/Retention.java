@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which states stay: all of the last day, the last one of each hour for a month, and of each day after that.
+ * Decides which states prune keeps: all of the last day, the last one of each hour for a month, and the last one of
+ * each day after that.
  *
- * <p>The time of a state is that of an agent's clock, which may have been wrong. A time is implausible if it is in the
- * future, well after the store got the state, or before the plausible time of an earlier state. Such a state is as
- * young as the next plausible one, and is never thinned out. No state is older than the store says.
+ * <p>The time of a state comes from an agent's clock, which may have been wrong. A time is implausible if it is in the
+ * future, well after the store received the state, or before the plausible time of an earlier state. Such a state
+ * counts as being as young as the next plausible one, and is never thinned out. No state counts as older than its
+ * object in the store.
  */
 final class Retention {
     static final long HOUR = 3600;
@@ -17,12 +19,16 @@ final class Retention {
 
     private Retention() {}
 
-    /** @param storedSeconds when it was written, by the clock of the store */
+    /**
+     * A state with the time of its object.
+     *
+     * @param storedSeconds when it was written, by the clock of the store
+     */
     record Stored(CatalogState state, long storedSeconds) {}
 
     /**
-     * States that are not needed to know how it was at any moment within a time. A state counts as old from the moment
-     * of the next one on: until then it was how things are.
+     * Returns the states that are not needed to restore any moment of the last {@code keepSeconds}, or are thinned out.
+     * The age of a state counts from the time of the next state, because it describes the volume until then.
      *
      * @param begins the numbers of the states with which histories begin
      */
@@ -60,7 +66,10 @@ final class Retention {
         return plausible;
     }
 
-    /** Earlier releases noted no histories: there only a seq that goes back shows one. */
+    /**
+     * Whether two consecutive states belong to one history. Older versions of ScoutFS recorded no histories, so a
+     * falling seq also counts as a new one.
+     */
     private static boolean isOneHistory(CatalogState state, CatalogState next, List<Integer> begins) {
         return Long.compareUnsigned(state.seq(), next.seq()) <= 0
                 && begins.stream().noneMatch(begin -> state.number() < begin && begin <= next.number());

@@ -7,15 +7,16 @@ import org.scoutfs.archive.store.Digests;
 import org.scoutfs.catalog.CatalogRecord;
 
 /**
- * Knows of many records what they were last: 16 MiB for a million of them, and a new one takes the place of another. So
- * it may have forgotten a record, but it never takes a changed one for the same. One thread.
+ * Remembers a digest of each recently read record, to detect unchanged ones. The table has a million slots in 16 MiB,
+ * and a new record may evict another. So it may forget a record, but never reports a changed one as the same. Not
+ * thread-safe.
  */
 final class RunDigests {
     private static final int PLACES = 1 << 20;
 
     private final long[] digests = new long[2 * PLACES];
 
-    /** Whether a record is as it was when it was last asked for. */
+    /** Whether a record is unchanged since the last call for its key. Remembers the record for the next call. */
     boolean isSame(CatalogRecord record) {
         MessageDigest sha256 = Digests.sha256();
         sha256.update(ByteBuffer.allocate(3 * Long.BYTES)

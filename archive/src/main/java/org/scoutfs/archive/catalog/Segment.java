@@ -3,12 +3,12 @@ package org.scoutfs.archive.catalog;
 import java.util.HexFormat;
 
 /**
- * What a state knows of a segment.
+ * A state's reference to a segment.
  *
- * @param id random; part of its name
- * @param bytes its length
- * @param records how many it has
- * @param unpacked not less than it would take without compression
+ * @param id a random number, which is part of the segment's name
+ * @param bytes the length of the segment
+ * @param records the number of its records
+ * @param unpacked an upper bound for its size without compression
  */
 record Segment(long id, long bytes, long records, long unpacked) {
     static final String FOLDER = Catalog.FOLDER + "segments/";

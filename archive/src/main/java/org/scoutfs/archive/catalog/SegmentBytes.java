@@ -7,18 +7,18 @@ import java.nio.file.NoSuchFileException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
 
-/** The bytes of a segment, wherever they are. All threads. */
+/** Read access to the bytes of a segment, in a storage or a temporary file. Thread-safe. */
 interface SegmentBytes {
-    /** For messages. */
+    /** Returns where the segment is, for messages. */
     String name();
 
-    /** What to do if they are not as they were written. */
+    /** Returns advice for the administrator, for messages that report damage to the segment. */
     String remedy();
 
-    /** Reads as many bytes as the buffer has room for. */
+    /** Fills the buffer with the bytes from an offset on. */
     void read(long position, ByteBuffer to) throws IOException;
 
-    /** Those of an object. */
+    /** Returns access to a segment that is an object in a storage. */
     static SegmentBytes stored(ObjectStorage storage, String object) {
         return new SegmentBytes() {
             @Override
@@ -39,7 +39,7 @@ interface SegmentBytes {
                 } catch (NoSuchFileException e) {
                     throw new DamagedObjectException(name() + " is missing: " + remedy());
                 } catch (EOFException e) {
-                    throw new DamagedObjectException(name() + " is cut off: " + remedy());
+                    throw new DamagedObjectException(name() + " is truncated: " + remedy());
                 }
             }
         };

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 
 /**
- * The records of a segment. A request to a storage takes milliseconds, so each brings more than the one before, until
- * it leaps.
+ * A cursor over the records of a segment. A request to a storage takes milliseconds, so each read fetches twice as much
+ * as the one before. A seek beyond the fetched bytes starts with small reads again.
  */
 final class SegmentCursor implements RecordCursor {
     private static final int FIRST_READ = 256 << 10;
@@ -23,8 +23,10 @@ final class SegmentCursor implements RecordCursor {
     private int at;
 
     /**
-     * @param mostAtOnce how many bytes it may read ahead
-     * @param from where to begin
+     * Opens a cursor at a key.
+     *
+     * @param mostAtOnce the most bytes that it may read ahead
+     * @param from the key at which to begin
      */
     SegmentCursor(SegmentReader segment, int mostAtOnce, CatalogRecord from) throws IOException {
         this.segment = segment;
@@ -68,7 +70,10 @@ final class SegmentCursor implements RecordCursor {
         }
     }
 
-    /** Takes the next block that has records, or none at the end. */
+    /**
+     * Loads the next block of records, skipping index blocks. At the end of the segment, leaves the list of records
+     * empty.
+     */
     private void readBlock() throws IOException {
         at = 0;
         while (nextBlock < segment.end()) {
@@ -86,7 +91,7 @@ final class SegmentCursor implements RecordCursor {
     private ByteBuffer block(long position) throws IOException {
         long length = PackedBlock.length(bytes(position, PackedBlock.HEADER));
         if (length > segment.end() - position) {
-            throw segment.damaged("is damaged, its block at " + position + " has no end");
+            throw segment.damaged("is damaged, its block at " + position + " extends beyond the end of the segment");
         }
         return bytes(position, Math.toIntExact(length));
     }
@@ -94,7 +99,7 @@ final class SegmentCursor implements RecordCursor {
     private ByteBuffer bytes(long position, int length) throws IOException {
         long left = segment.end() - position;
         if (length > left) {
-            throw segment.damaged("is damaged, its block at " + position + " has no end");
+            throw segment.damaged("is damaged, its block at " + position + " extends beyond the end of the segment");
         }
         if (position < chunkAt || position + length > chunkAt + chunk.limit()) {
             chunk = segment.read(position, (int) Math.min(left, Math.max(length, ahead)));

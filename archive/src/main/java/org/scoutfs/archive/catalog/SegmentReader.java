@@ -10,8 +10,8 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.format.Le;
 
 /**
- * A segment that is being read. Its end stays in memory: the root block is there, and all of a small segment. One
- * thread.
+ * Reads one segment. It keeps the last 64 KiB in memory, which contain the root block, or all of a small segment. Not
+ * thread-safe.
  */
 final class SegmentReader {
     private static final int TAIL_BYTES = 64 << 10;
@@ -47,22 +47,22 @@ final class SegmentReader {
         }
         SegmentTrailer found = SegmentTrailer.decode(bytes);
         if (version == 0 || !SegmentTrailer.isSound(bytes) || found.id() != segment.id()) {
-            throw damaged("does not end as it was written");
+            throw damaged("has a damaged trailer");
         }
         return found;
     }
 
-    /** What to throw if it is not as it was written. */
+    /** Returns the exception that reports damage to this segment. */
     DamagedObjectException damaged(String what) {
         return new DamagedObjectException(from.name() + " " + what + ": " + from.remedy());
     }
 
-    /** Where blocks end. */
+    /** Returns the offset at which the blocks end and the trailer begins. */
     long end() {
         return segment.bytes() - SegmentTrailer.SIZE;
     }
 
-    /** The bytes from a position on; those that are in memory are not read again. */
+    /** Returns a range of the segment's bytes. A range within the cached end is not read again. */
     ByteBuffer read(long position, int length) throws IOException {
         if (position >= tailAt) {
             return tail.slice((int) (position - tailAt), length);
@@ -108,14 +108,14 @@ final class SegmentReader {
     }
 
     /**
-     * Position of the block of records in which a key is, if it is there. All blocks of records before have smaller
+     * Returns the offset of the block of records that would contain a key. All earlier blocks of records have smaller
      * keys.
      */
     long find(CatalogRecord key) throws IOException {
         return placeOf(key).position;
     }
 
-    /** Null if it has no record with this key. */
+    /** Returns the record with this key, or null if the segment has none. */
     @Nullable
     CatalogRecord get(CatalogRecord key) throws IOException {
         List<CatalogRecord> records = block(placeOf(key));

@@ -7,12 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The segments that were used last, open: states have most of them in common. One thread. */
+/** Keeps the most recently used segments open, because states share most of their segments. Not thread-safe. */
 final class SegmentReaders {
-    /** Each has up to 64 KiB in memory. */
+    /** The most segments that are kept open. Each takes up to 64 KiB of memory. */
     private static final int OPEN = 512;
 
-    /** What all segments that are read as one read ahead together. */
+    /** The total read-ahead of all segments that one merged cursor reads. */
     private static final int READ_AHEAD_BYTES = 64 << 20;
 
     private static final int MAX_READ_AHEAD_BYTES = 8 << 20;
@@ -42,7 +42,7 @@ final class SegmentReaders {
         return reader;
     }
 
-    /** The records of several segments as one, from those of an inode on. */
+    /** Returns a cursor over the merged records of several segments, starting at those of a given inode. */
     RecordCursor merged(List<Segment> newestFirst, long fromIno) throws IOException {
         int ahead = Math.min(MAX_READ_AHEAD_BYTES, READ_AHEAD_BYTES / Math.max(1, newestFirst.size()));
         List<RecordCursor> cursors = new ArrayList<>();

@@ -47,7 +47,7 @@ record SegmentTrailer(long id, long root, int rootLength, int rootLevel) {
         return (int) crc.getValue();
     }
 
-    /** 0 if this is not the end of a segment of any version. */
+    /** Returns the format version in a trailer, or 0 if the bytes are not the trailer of a segment. */
     static int version(byte[] bytes) {
         return Arrays.equals(bytes, MAGIC_AT, SIZE - 1, MAGIC, 0, MAGIC.length)
                 ? Byte.toUnsignedInt(bytes[SIZE - 1])
@@ -58,7 +58,7 @@ record SegmentTrailer(long id, long root, int rootLength, int rootLevel) {
         return version == VERSION;
     }
 
-    /** Whether the bytes of a known version are as they were written. */
+    /** Whether the checksum of a trailer is correct. Only valid for a known format version. */
     static boolean isSound(byte[] bytes) {
         return Le.i32(MemorySegment.ofArray(bytes), CHECKSUM_AT) == checksum(bytes);
     }

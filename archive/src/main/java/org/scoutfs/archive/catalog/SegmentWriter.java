@@ -9,17 +9,18 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.format.Le;
 
 /**
- * Writes sorted records as a segment. Each block of records gets an entry in a block of level 1, and that one in a
- * block of level 2 when it is full; so memory is a block for each level. One thread.
+ * Writes sorted records as a segment. Each block of records gets an entry in a block of level 1, each full block of
+ * level 1 an entry in a block of level 2, and so on. So the writer keeps one block per level in memory. Not
+ * thread-safe.
  */
 final class SegmentWriter {
-    /** Of a block before it is compressed. */
+    /** The size limit of a block before compression. */
     static final int BLOCK_BYTES = 128 << 10;
 
-    /** Where a block is: position u64, length u32. */
+    /** The length of the value that locates a block: offset u64, length u32. */
     static final int PLACE_BYTES = 12;
 
-    /** Takes the bytes of a segment in their order. */
+    /** Receives the bytes of a segment in order. */
     @FunctionalInterface
     interface Sink {
         void write(ByteBuffer bytes) throws IOException;
@@ -39,7 +40,11 @@ final class SegmentWriter {
         private long bytes;
     }
 
-    /** @param effort of {@link java.util.zip.Deflater}; 0 does not compress */
+    /**
+     * Creates a writer with the default block size.
+     *
+     * @param effort the compression level of {@link java.util.zip.Deflater}; 0 does not compress
+     */
     SegmentWriter(Sink sink, long id, int effort) {
         this(sink, id, effort, BLOCK_BYTES);
     }
@@ -51,12 +56,12 @@ final class SegmentWriter {
         this.blockBytes = blockBytes;
     }
 
-    /** Not less than a segment takes. */
+    /** Returns an upper bound for the length of a segment, given the uncompressed size of its records. */
     static long bound(long unpacked) {
         return unpacked + unpacked / 64 + BLOCK_BYTES;
     }
 
-    /** Behind all that were added before. */
+    /** Appends a record, which must sort after all records added before. */
     void add(CatalogRecord record) throws IOException {
         records++;
         unpacked += size(record);
@@ -83,7 +88,7 @@ final class SegmentWriter {
         to.bytes += size(record);
     }
 
-    /** Writes the block that is begun; gives its entry in the level above, under its first key. */
+    /** Writes the current block of a level. Returns its entry for the level above, which has the block's first key. */
     private CatalogRecord write(int level) throws IOException {
         Level from = levels.get(level);
         byte[] block = PackedBlock.pack(from.records, level, effort, id, position);
@@ -98,7 +103,7 @@ final class SegmentWriter {
         return new CatalogRecord(first.ino(), first.kind(), first.part(), place);
     }
 
-    /** Writes the rest. At least one record was added. */
+    /** Writes the remaining blocks and the trailer. At least one record must have been added. */
     Segment finish() throws IOException {
         CatalogRecord root = write(0);
         for (int level = 1; level < levels.size(); level++) {

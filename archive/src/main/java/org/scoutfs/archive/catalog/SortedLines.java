@@ -13,11 +13,11 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of lines of ASCII that is read in order. What memory does not hold is in a temporary file as sorted runs. One
- * thread.
+ * A set of ASCII lines that is read in sorted order. Lines that do not fit into memory go to a temporary file as sorted
+ * runs. Not thread-safe.
  */
 public final class SortedLines implements AutoCloseable {
-    /** Objects and arrays around the characters of a line. */
+    /** The heap memory that a line takes in addition to its characters. */
     private static final int LINE_BYTES = 56;
 
     private static final int MIN_BUFFER_BYTES = 4 << 10;
@@ -31,12 +31,20 @@ public final class SortedLines implements AutoCloseable {
     private long fileBytes;
     private final List<Long> runEnds = new ArrayList<>();
 
-    /** @param memoryBytes how much the lines in memory may take */
+    /**
+     * Creates an empty set.
+     *
+     * @param memoryBytes how much memory the lines may take before they go to a file
+     */
     public SortedLines(long memoryBytes) {
         this.memoryBytes = memoryBytes;
     }
 
-    /** @param line without a line feed */
+    /**
+     * Adds a line.
+     *
+     * @param line must not contain a line feed
+     */
     public void add(String line) throws IOException {
         recent.add(line);
         recentBytes += line.length() + LINE_BYTES;
@@ -63,7 +71,7 @@ public final class SortedLines implements AutoCloseable {
         recentBytes = 0;
     }
 
-    /** At the first of the lines that were added so far. */
+    /** Returns a cursor at the first of the lines that were added so far. */
     public Cursor cursor() throws IOException {
         Iterator<String> inMemory = recent.stream().sorted().toList().iterator();
         List<Run> runs = new ArrayList<>(List.of(() -> inMemory.hasNext() ? inMemory.next() : null));
@@ -85,7 +93,7 @@ public final class SortedLines implements AutoCloseable {
 
     @FunctionalInterface
     private interface Run {
-        /** Null at the end. */
+        /** Returns the next line of this run, or null at its end. */
         @Nullable
         String next() throws IOException;
     }
@@ -123,7 +131,7 @@ public final class SortedLines implements AutoCloseable {
         }
     }
 
-    /** Gives each line once. It only moves forward. */
+    /** Returns the lines in sorted order, without duplicates. It only moves forward. */
     public static final class Cursor {
         private record Head(String line, Run run) {}
 
@@ -148,7 +156,7 @@ public final class SortedLines implements AutoCloseable {
             return head == null ? null : head.line;
         }
 
-        /** Null at the end. */
+        /** Returns the next line, or null at the end. */
         public @Nullable String next() throws IOException {
             String line = peek();
             while (line != null && line.equals(peek())) {
@@ -157,11 +165,11 @@ public final class SortedLines implements AutoCloseable {
             return line;
         }
 
-        /** Skips the lines before a prefix, and says whether the next one begins with it. */
+        /** Skips the lines that sort before a prefix, and returns whether the next line begins with it. */
         public boolean seek(String prefix) throws IOException {
             if (prefix.compareTo(sought) < 0) {
-                // a wrong "no" would delete contents
-                throw new IllegalStateException("'" + prefix + "' is sought after '" + sought + "'");
+                // Fail rather than answer "no" wrongly, which would make the caller delete contents.
+                throw new IllegalStateException("cannot seek backwards from '" + sought + "' to '" + prefix + "'");
             }
             sought = prefix;
             String line = peek();

@@ -13,19 +13,20 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 
 /**
- * Gives the inodes that exist in many states, from the latest state back, and reads only the first one whole.
+ * Visits the inodes that exist in many states, from the latest state backwards. It reads only the first state
+ * completely, and then the differences.
  *
- * <p>Two states differ only in keys of the segments that they do not share. An inode that exists in a later state and
- * has a record in an earlier one exists there, too: a removed inode never comes back. Each other inode of the earlier
- * state is in or below an entry that differs. So the result is exact. If two states of different histories were taken
- * for one history, some inodes too many would be given, and none too few. One thread.
+ * <p>Two states differ only in the keys of the segments that they do not share. If an inode exists in a later state and
+ * has a record in an earlier one, it exists there too, because a removed inode never comes back. Every other inode of
+ * the earlier state is in or below an entry that differs. So the result is exact. If states of different histories were
+ * mistaken for one history, extra inodes would be visited, but none missed. Not thread-safe.
  */
 final class StateInodes {
     private final StoredSegments segments;
     private final SegmentReaders readers;
     private final Catalog.InodeVisitor visitor;
 
-    /** Those that exist in a state that was read, of the history that is being read. */
+    /** The inodes that exist in the states read so far, within the history that is being read. */
     private InodeSet known = new InodeSet();
 
     /** The segments and the seq of the state that was read last. */
@@ -39,7 +40,11 @@ final class StateInodes {
         this.visitor = visitor;
     }
 
-    /** @param existing gets the numbers of the inodes */
+    /**
+     * Reads a state completely, and visits all its inodes.
+     *
+     * @param existing receives the numbers of these inodes, unless it is null
+     */
     void readAll(CatalogState state, List<Segment> own, @Nullable InodeSet existing) throws FsException, IOException {
         known = new InodeSet();
         segments.existing(own).forEach(record -> {
@@ -55,7 +60,10 @@ final class StateInodes {
         laterSeq = state.seq();
     }
 
-    /** Reads a state before the one that was read last, or the first one. */
+    /**
+     * Visits the inodes in which a state differs from the later state that was read last. Reads the whole state if it
+     * is the first, or if the two are unrelated.
+     */
     void readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
         if (Collections.disjoint(own, later) || Long.compareUnsigned(state.seq(), laterSeq) > 0) {
             readAll(state, own, null);
@@ -86,7 +94,7 @@ final class StateInodes {
         return record == null ? null : CatalogInode.decode(record.value());
     }
 
-    /** The parts of the entries of a directory; none of anything else. */
+    /** Returns the ranges of the parts that hold a directory's entries; none if the inode is not a directory. */
     private static List<CatalogInode.Run> parts(@Nullable CatalogInode inode) {
         return inode == null
                         || inode.runs() == null
@@ -99,7 +107,7 @@ final class StateInodes {
         return parts.stream().anyMatch(run -> Long.compareUnsigned(part - run.first(), run.count()) < 0);
     }
 
-    /** What an earlier state has and the later one has not. */
+    /** Finds the inodes that an earlier state has and the later state lacks, or has in another form. */
     private final class Difference {
         private final List<Segment> own;
 
@@ -117,7 +125,8 @@ final class StateInodes {
                 return;
             }
             if (key.kind() == Kind.INODE) {
-                // a part that has lost all its entries need not be in a segment
+                // Also read the parts that the later state lacks: a part that has lost all its entries need not be in
+                // any segment.
                 readInode(ino, inode, parts(inode).isEmpty() ? List.of() : parts(inode(later, ino)));
             } else if (contains(parts(inode), key.part())) {
                 readEntries(ino, key.part());
@@ -125,7 +134,7 @@ final class StateInodes {
         }
 
         void readRemoved() throws FsException, IOException {
-            // in passes of ascending numbers, as the records lie
+            // Read in passes of ascending inode numbers, which is the order of the records in the segments.
             for (long first = removed.next(0); first != 0; first = removed.next(0)) {
                 for (long ino = first; ino != 0; ino = ino == -1 ? 0 : removed.next(ino + 1)) {
                     removed.remove(ino);

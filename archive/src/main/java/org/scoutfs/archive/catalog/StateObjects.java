@@ -9,7 +9,7 @@ import java.util.Map;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
 
-/** A state as objects of a storage, to copy it elsewhere. */
+/** A state with the list of the storage objects that it consists of, for copying it to another storage. */
 public final class StateObjects {
     private final CatalogState state;
     private final List<Segment> segments;
@@ -19,17 +19,25 @@ public final class StateObjects {
         this.segments = segments;
     }
 
-    /** @throws DamagedObjectException also if it was pruned */
+    /**
+     * Reads a state's list of segments.
+     *
+     * @throws DamagedObjectException if the state is damaged or was pruned
+     */
     public static StateObjects read(ObjectStorage storage, CatalogState state) throws IOException {
         return new StateObjects(state, new StoredStates(storage).segments(state));
     }
 
-    /** @param where for messages */
+    /**
+     * Parses the text of a state's object.
+     *
+     * @param where where the text comes from, for messages
+     */
     public static StateObjects parse(byte[] text, String where) throws DamagedObjectException {
         CatalogState state = CatalogState.parse(
                 new String(text, ISO_8859_1).lines().skip(1).findFirst().orElse(""));
         if (state == null) {
-            throw new DamagedObjectException(where + " is no state of a catalog");
+            throw new DamagedObjectException(where + " is not a state of a catalog");
         }
         return new StateObjects(state, StateText.decode(state, text, where));
     }
@@ -46,14 +54,14 @@ public final class StateObjects {
         return StateText.encode(state, segments);
     }
 
-    /** The lengths of its segments by the names of their objects, the oldest first. */
+    /** Returns the length of each of the state's segments by its object name, the oldest first. */
     public Map<String, Long> segments() {
         Map<String, Long> bytes = new LinkedHashMap<>();
         segments.reversed().forEach(segment -> bytes.put(segment.name(), segment.bytes()));
         return bytes;
     }
 
-    /** Into a storage that has its segments. */
+    /** Writes the state's object into a storage, which must already have its segments. */
     public void write(ObjectStorage storage) throws IOException {
         storage.put(state.name(), text());
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.scoutfs.archive.store.DamagedObjectException;
 
-/** The object of a state: lines of text, described in the package page. */
+/** Encodes and decodes the object of a state: lines of text, which the package page describes. */
 final class StateText {
     private static final String MARK = "scoutfs-catalog-state ";
     private static final String VERSION = "1";
@@ -38,7 +38,7 @@ final class StateText {
     }
 
     /**
-     * The segments of a state, newest first.
+     * Parses the object of a state, and returns its segments, newest first.
      *
      * @param where the store, for messages
      */

@@ -11,26 +11,30 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 
-/** Segments as objects of a storage. All threads. */
+/** Writes, opens and removes the segments of a catalog in a storage. Thread-safe. */
 final class StoredSegments {
-    /** Of deflate: 6 takes twice the time for 4 % less. */
+    /** The deflate level for segments. Level 6 takes twice as long and saves only 4 %. */
     private static final int EFFORT = 3;
 
     private final ObjectStorage storage;
     private final LongSupplier ids;
     private final AtomicLong written = new AtomicLong();
 
-    /** @param ids random ones */
+    /**
+     * Creates access to the segments in a storage.
+     *
+     * @param ids returns random ids for new segments
+     */
     StoredSegments(ObjectStorage storage, LongSupplier ids) {
         this.storage = storage;
         this.ids = ids;
     }
 
     /**
-     * Writes records as a segment, durable on return.
+     * Writes records as a segment, which is durable on return.
      *
-     * @param unpacked not less than they take without compression
-     * @return null if there is no record
+     * @param unpacked an upper bound for their size without compression
+     * @return null if there are no records
      */
     @Nullable
     Segment write(CatalogSource records, long unpacked) throws FsException, IOException {
@@ -49,15 +53,15 @@ final class StoredSegments {
         }
     }
 
-    /** Bytes of all segments that were written through this object. */
+    /** Returns the total size of the segments that this instance has written. */
     long writtenBytes() {
         return written.get();
     }
 
     /**
-     * Objects that are none of these, and so old that no publication can be about to name them.
+     * Returns the segments that are not in {@code names}, and are too old to belong to a state that is being published.
      *
-     * @param before Unix time
+     * @param before a Unix time; only segments written before it are returned
      */
     List<ObjectStorage.Info> others(Set<String> names, long before) throws IOException {
         List<ObjectStorage.Info> others = new ArrayList<>();
@@ -78,12 +82,12 @@ final class StoredSegments {
         return new SegmentReader(SegmentBytes.stored(storage, segment.name()), segment, cache);
     }
 
-    /** The newest record of each key. */
+    /** Returns a source with the newest record of each key in these segments. */
     CatalogSource all(List<Segment> newestFirst) {
         return visitor -> RecordCursor.forEach(new SegmentReaders(this).merged(newestFirst, 0), visitor);
     }
 
-    /** As {@link #all}, of what exists. */
+    /** Returns a source like {@link #all}, without the records of inodes that no longer exist. */
     CatalogSource existing(List<Segment> newestFirst) {
         SegmentReaders readers = new SegmentReaders(this);
         return new ReachableSource(ino -> readers.merged(newestFirst, ino));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
 
-/** States as objects of a storage. All threads. */
+/** Lists, reads, writes and removes the states of a catalog in a storage. Thread-safe. */
 final class StoredStates {
     private final ObjectStorage storage;
 
@@ -18,7 +18,7 @@ final class StoredStates {
         this.storage = storage;
     }
 
-    /** Oldest first. */
+    /** Returns all states, oldest first. */
     List<CatalogState> list() throws IOException {
         List<CatalogState> states = new ArrayList<>();
         storage.forEach(CatalogState.FOLDER, object -> {
@@ -37,7 +37,7 @@ final class StoredStates {
         return all.isEmpty() ? null : all.getLast();
     }
 
-    /** The segments of a state, newest first. */
+    /** Returns the segments of a state, newest first. */
     List<Segment> segments(CatalogState state) throws IOException {
         try {
             return StateText.decode(state, storage.get(state.name()), storage.location());
@@ -46,7 +46,7 @@ final class StoredStates {
         }
     }
 
-    /** The segments of some states. */
+    /** Returns all segments that the given states refer to. */
     Set<Segment> named(List<CatalogState> by) throws IOException {
         Set<Segment> named = new LinkedHashSet<>();
         for (CatalogState state : by) {
@@ -62,11 +62,11 @@ final class StoredStates {
     }
 
     /**
-     * Makes a new state, durable on return.
+     * Writes a new state, which is durable on return.
      *
-     * @param base what it was made from, if anything
-     * @param newestFirst are durable
-     * @throws DamagedObjectException if the other one was pruned: segments may have gone with it
+     * @param base the state that it builds on, or null
+     * @param newestFirst its segments, which must already be durable
+     * @throws DamagedObjectException if {@code base} was pruned, because its segments may be gone too
      */
     CatalogState publish(@Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
             throws IOException {
@@ -77,8 +77,8 @@ final class StoredStates {
                 seq,
                 newestFirst.isEmpty() ? 0 : newestFirst.getFirst().id());
         storage.put(state.name(), StateText.encode(state, newestFirst));
-        // prune removes states first, and then segments that no state names; so if the other one is still there, prune
-        // sees this one in time
+        // Prune removes states first, and then the segments that no state refers to. So if the base still exists, prune
+        // sees the new state in time.
         if (base != null && storage.info(base.name()) == null) {
             storage.delete(List.of(state.name()));
             throw missing(base);
@@ -87,9 +87,9 @@ final class StoredStates {
     }
 
     /**
-     * Makes a state the latest once more, as if none of the volume's changes were known.
+     * Publishes an existing state again as the latest, with seq 0, as if none of the volume's changes were known.
      *
-     * @throws DamagedObjectException if it was pruned
+     * @throws DamagedObjectException if the state was pruned
      */
     CatalogState renew(CatalogState state, long unixSeconds) throws IOException {
         CatalogState renewed = publish(null, segments(state), 0, unixSeconds);

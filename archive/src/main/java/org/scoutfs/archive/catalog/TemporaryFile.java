@@ -10,9 +10,12 @@ import java.nio.file.StandardOpenOption;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 
-/** A file for what does not fit into memory. It has no name any more, so it is gone when this process ends. */
+/**
+ * A temporary file for data that does not fit into memory. It is unlinked at once, so it disappears when this process
+ * ends.
+ */
 public final class TemporaryFile implements SegmentBytes, AutoCloseable {
-    /** May be large; {@code /tmp} is often in memory. */
+    /** The preferred directory, which has room for large files. {@code /tmp} is often in memory. */
     private static final Path LARGE = Path.of("/var/tmp");
 
     private final Path folder;
@@ -39,7 +42,7 @@ public final class TemporaryFile implements SegmentBytes, AutoCloseable {
         return "its disk may be broken";
     }
 
-    /** Writes all behind what was written before. */
+    /** Appends the remaining bytes of the buffer to the file. */
     public void write(ByteBuffer bytes) throws IOException {
         try {
             while (bytes.hasRemaining()) {

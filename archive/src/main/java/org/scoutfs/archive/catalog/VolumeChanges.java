@@ -5,7 +5,10 @@ import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
 
-/** What {@link CommittedCatalog#read} does. One thread. */
+/**
+ * Reads the catalog records that have changed in a volume since a seq, as {@link CommittedCatalog#read} does. Not
+ * thread-safe.
+ */
 @FunctionalInterface
 public interface VolumeChanges {
     CommittedCatalog.Progress read(long afterSeq, CatalogSource.Visitor visitor) throws FsException, IOException;

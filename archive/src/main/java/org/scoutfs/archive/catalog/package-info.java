@@ -1,7 +1,7 @@
 /**
- * How the names and inodes of a volume lie in a store: as of many moments, found one by one or read as a whole, written
- * as they change. What they are is in {@link org.scoutfs.catalog}; {@link org.scoutfs.archive.storage.ObjectStorage}
- * keeps the objects.
+ * Keeps the names and inodes of a volume in a store, as they were at many moments. They are written as they change, and
+ * can be looked up one by one or read as a whole. {@link org.scoutfs.catalog} defines the catalog records;
+ * {@link org.scoutfs.archive.storage.ObjectStorage} keeps the objects.
  *
  * <pre>
  * catalog/states/TIME-NUMBER-SEQ-ID     a state: a moment, and the segments that together have all records of it, newest first
@@ -14,17 +14,17 @@
  *   <li>A state is whole: its segments were durable before it was written, and stay while it is there.
  *   <li>States do not depend on each other. Two agents that publish at once make two states, each with all that its own
  *       agent has seen.
- *   <li>Of the records of one key, that of the newest segment counts. A merge makes one segment of the newest ones of a
- *       state, and a new state of it.
+ *   <li>If several segments have a record with the same key, the newest segment counts. A merge combines the newest
+ *       segments of a state into one, and publishes a new state with it.
  *   <li>An inode exists if an entry leads to it from inode 1. All others are left out when a state is read, and when
  *       the oldest segment is merged.
- *   <li>Nothing is taken for a record whose checksum was not compared.
+ *   <li>No record is used before its checksum was verified.
  * </ol>
  *
- * <p>{@link org.scoutfs.archive.catalog.CatalogPruner} removes states first, looks again which there are, and then
- * removes segments that none of them names and that are older than a day. Who publishes looks afterwards whether the
- * state before is still there: if it is, prune has seen the new one; if not, the new one is withdrawn. Segments of a
- * killed agent go in the same way.
+ * <p>{@link org.scoutfs.archive.catalog.CatalogPruner} removes states first, lists the remaining ones again, and then
+ * removes the segments that none of them refers to and that are older than a day. After publishing a state, an agent
+ * checks whether its base state still exists. If it does, prune will see the new state; if not, the new state is
+ * withdrawn. Prune removes the segments of a killed agent in the same way.
  *
  * <h2>A state</h2>
  *
@@ -39,19 +39,19 @@
  *
  * <pre>
  * blocks       {@link org.scoutfs.archive.catalog.PackedBlock}: records of up to 128 KiB, compressed. When there are enough of a level, a block of the
- *              level above follows that has the first key, the place and the length of each. The last block is the root
+ *              level above follows that has the first key, the offset and the length of each. The last block is the root
  * trailer      {@link org.scoutfs.archive.catalog.SegmentTrailer}: where the root is, and the version of the format
  * </pre>
  *
  * <p>The last 64 KiB are read first. They have the root, so a key in a segment of up to a million inodes costs one more
- * read, in larger ones two. Those who read all take up to 8 MiB at once.
+ * read, in larger ones two. Reading a whole segment fetches up to 8 MiB at once.
  *
  * <h2>Memory</h2>
  *
- * <p>Changes are sorted in 64 MiB; beyond that in temporary files that take about what the segment will. What exists is
- * known by a bit for each inode number that was given ({@link org.scoutfs.archive.catalog.InodeSet}): 128 KiB for a
- * million files, 128 MiB for a billion, and up to as much again for directories that are still to be read. Beyond that
- * the bits are in a temporary file, and the kernel keeps in memory what is used.
+ * <p>Changes are sorted in 64 MiB; beyond that in temporary files that take about what the segment will. The set of
+ * existing inodes takes a bit for each inode number that was assigned ({@link org.scoutfs.archive.catalog.InodeSet}):
+ * 128 KiB for a million files, 128 MiB for a billion, and up to as much again for directories that are still to be
+ * read. Beyond that the bits are in a temporary file, and the kernel keeps in memory what is used.
  */
 @NullMarked
 package org.scoutfs.archive.catalog;

@@ -31,26 +31,29 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Follows the index of changed contents and archives what it finds. One thread calls {@link #pass}; copies run on the
- * threads of an executor.
+ * Follows the index of changed contents and archives the files that it finds. One thread calls {@link #pass}; the
+ * copies run on the threads of an executor.
  *
- * <p>The saved position is behind a file only when the file's record is durable, or the file is gone, is empty, has
- * changed again (and so comes again at a later place), or is listed in the position. So an end at any moment loses
- * nothing and repeats at most a minute of checks, and one pack of small files or one batch on tape.
+ * <p>The saved position moves past a file only when the file's record is durable, or the file is gone, is empty, has
+ * changed again (and so appears again later in the index), or is listed in the position for a retry. So a crash at any
+ * moment loses nothing. It repeats at most a minute of checks, and one pack of small files or one batch on tape.
  */
 public final class Archiver implements AutoCloseable {
-    /** Until a file that has changed under its copy is checked again. */
+    /** The delay before a file is checked again that has changed while it was being copied. */
     private static final long CHANGED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A pass begins no batch after so long, so that the store's other work has its turn while changes keep coming. */
+    /**
+     * A pass starts no new batch after this time, so that the store's other work gets its turn even if changes keep
+     * coming.
+     */
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** With so many files in the writer, the index is not read on. Each takes some hundred bytes of memory. */
+    /** Reading the index pauses while the writer has this number of files. Each takes a few hundred bytes of memory. */
     private static final int MAX_IN_WRITER = 400_000;
 
-    /** So many batches of the index are read at once for a writer that has other hosts to keep busy. */
+    /** The maximum number of index batches that are read at once for a writer that shares its work with other hosts. */
     private static final int MAX_BATCHES = 32;
 
     private final Volume volume;
@@ -70,10 +73,10 @@ public final class Archiver implements AutoCloseable {
     private final PendingFiles pending;
     private final SafePositions positions = new SafePositions();
 
-    /** Files that the catalog has seen without a copy. */
+    /** The files that the catalog has found without a copy, and that the next pass checks. */
     private final Queue<Long> hints = new ConcurrentLinkedQueue<>();
 
-    /** Null: go on from the saved position. */
+    /** The progress in the index. If it is null, the next pass continues from the saved position. */
     private @Nullable Cursor cursor;
 
     private volatile boolean behind;
@@ -81,12 +84,15 @@ public final class Archiver implements AutoCloseable {
     /** The files in the writer that can be released when they have their copies. */
     private final Set<Long> releasable = ConcurrentHashMap.newKeySet();
 
-    /** Whether programs waited for space at the last pass, and when the waiting files were last checked for that. */
+    /**
+     * Whether programs waited for space at the last pass. {@code hurriedNanos} is when the pending files were last made
+     * due for that reason.
+     */
     private boolean urgent;
 
     private long hurriedNanos;
 
-    /** How far this is, which is ahead of the saved position while a pack is not complete. */
+    /** The archiver's progress in the index. It is ahead of the saved position while a pack is incomplete. */
     private static final class Cursor {
         final ChangeIndex index;
         final SkippedFiles skipped;
@@ -94,7 +100,7 @@ public final class Archiver implements AutoCloseable {
         /** The last entry of the last complete batch. */
         SeqEntry done;
 
-        /** That of the batch that has begun. */
+        /** The seq of the last entry of the batch that is in progress. */
         long begunSeq;
 
         Cursor(Volume volume, HostClock clock, StorePosition from) {
@@ -111,7 +117,11 @@ public final class Archiver implements AutoCloseable {
         this(staging, store, history, options, threads, () -> {});
     }
 
-    /** @param wake is called when a pass has become {@linkplain #isDue due} */
+    /**
+     * Creates the archiver of a store in a directory or a bucket.
+     *
+     * @param wake is called when a pass has become {@linkplain #isDue due}
+     */
     public Archiver(
             Staging staging,
             ArchiveStore store,
@@ -128,7 +138,11 @@ public final class Archiver implements AutoCloseable {
                 files -> new ObjectsWriter(staging, store, files, threads, options.copies(), wake));
     }
 
-    /** @param staging its context says when copies stop */
+    /**
+     * Creates an archiver with the writer that {@code writers} makes.
+     *
+     * @param staging stages offline files; its context says when copies must stop
+     */
     public Archiver(
             Staging staging,
             ArchiveStore store,
@@ -154,8 +168,8 @@ public final class Archiver implements AutoCloseable {
     }
 
     /**
-     * Has files checked with the next pass. The index does not show a file while it has a change in an open
-     * transaction, so never one that is written all the time. Any thread.
+     * Makes the next pass check the given files. This is needed because the index hides a file with a change in an open
+     * transaction, and so never shows a file that is written all the time. Thread-safe.
      */
     public void hint(Collection<Long> inos) {
         if (hints.isEmpty()) {
@@ -163,18 +177,19 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** For the catalog of the same store. */
+    /** Creates the {@link BusyNames} for the catalog of this archiver's store. */
     public BusyNames busyNames(BooleanSupplier stopCopies) {
         return new BusyNames(staging, store, settling, options.once(), stopCopies);
     }
 
     /**
-     * Archives what has changed and has settled, and what is due to be tried again.
+     * Archives the files that have changed and settled, and those whose retry is due.
      *
-     * @param flush whether small files get their records now, although their pack has room and time left
-     * @return how many files have failed and are left to try again
+     * @param flush whether to complete the open pack, so that small files get their records now although it has room
+     *     and time left
+     * @return the number of files that have failed and will be retried
      * @throws FsException if the volume does not answer
-     * @throws IOException if the store does not
+     * @throws IOException if the store does not answer
      */
     public long pass(boolean flush) throws FsException, IOException, InterruptedException {
         boolean done = false;
@@ -223,22 +238,27 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** Whether the last pass has ended before the last change, so that the next one is due at once. */
+    /** Whether the last pass ended before it reached the end of the index, so that the next pass is due at once. */
     public boolean isBehind() {
         return behind && cursor != null;
     }
 
-    /** Whether files have come back from other hosts, which the next pass takes up. Any thread. */
+    /** Whether other hosts have returned files, which the next pass has to process. Thread-safe. */
     public boolean isDue() {
         return writer.isDue();
     }
 
-    /** Whether it copies files that can be released afterwards, or has yet to find out. Any thread. */
+    /**
+     * Whether the archiver is copying files that can be released afterwards, or has changes left to check. Thread-safe.
+     */
     public boolean isMakingRoom() {
         return behind || !releasable.isEmpty();
     }
 
-    /** Pins end and stores come back, so a file that had to settle a moment ago may be needed now. */
+    /**
+     * Rechecks pending files early while programs wait for space. Pins end and stores come back, so a file that had to
+     * settle a moment ago may be needed now.
+     */
     private void hurry() {
         boolean before = urgent;
         urgent = staging.context().pressure().isUrgent();
@@ -256,14 +276,14 @@ public final class Archiver implements AutoCloseable {
         return at;
     }
 
-    /** Gives the files that the writer has confirmed their records, and begins nothing new. */
+    /** Sets the records of the files that the writer has confirmed, without starting new copies. */
     public void recordConfirmed() throws FsException, IOException, InterruptedException {
         if (cursor != null) {
             collect();
         }
     }
 
-    /** Gives up what the writer has only in memory: the next pass goes on from the saved position. */
+    /** Discards what the writer has only in memory. The next pass continues from the saved position. */
     @Override
     public void close() throws IOException {
         cursor = null;
@@ -285,7 +305,7 @@ public final class Archiver implements AutoCloseable {
         return List.copyOf(inos);
     }
 
-    /** @return whether there was one */
+    /** Processes the next batch of the index of changes. Returns false if there was none. */
     private boolean nextBatch(Cursor at) throws FsException, IOException, InterruptedException {
         List<SeqEntry> batch = at.index.next();
         if (batch.isEmpty()) {
@@ -311,7 +331,7 @@ public final class Archiver implements AutoCloseable {
         at.done = batch.getLast();
     }
 
-    /** @return whether a rescan is under way */
+    /** Processes the next batch of the skipped range, if its rescan is due. Returns whether the rescan continues. */
     private boolean rescan(Cursor at) throws FsException, IOException, InterruptedException {
         if (!at.skipped.isDue()) {
             return false;
@@ -333,18 +353,18 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void add(List<Long> inos) throws FsException, IOException {
-        // A later change of a file that the writer has shows when it gets its record.
+        // Files that the writer already has are not planned again: their change is noticed when the record is set.
         writer.changed(inos.stream().filter(writer::contains).toList());
         CopyPlanner.Plan plan = planner.plan(
                 inos.stream().distinct().filter(ino -> !writer.contains(ino)).toList());
         plan.decided().forEach(file -> take(file.ino(), file.result()));
         plan.due().forEach(file -> positions.hold(file.ino()));
-        // Attempts that fail again and again must not keep programs waiting for ever.
+        // A file that keeps failing does not count as making room, or programs would wait for ever.
         plan.releasable().stream().filter(ino -> !pending.hasFailed(ino)).forEach(releasable::add);
         writer.add(plan.due());
     }
 
-    /** Gives the files that the writer has confirmed their records, until it has no more for now. */
+    /** Takes all results that the writer has ready, and sets the records of the files that it has written. */
     private void collect() throws FsException, IOException, InterruptedException {
         for (List<StoreWriter.Done> some = writer.confirmed(); !some.isEmpty(); some = writer.confirmed()) {
             List<Result.Written> written = new ArrayList<>();
@@ -385,7 +405,8 @@ public final class Archiver implements AutoCloseable {
             case IN_FLIGHT, STOPPED -> pending.retryIn(ino, 0);
             case CHANGED, INTERIM -> {
                 files.over(ino);
-                // Its change may be behind the position already: it was passed over while the writer had the file.
+                // Retry it explicitly: its change was skipped while the writer had it, and the position may be past
+                // that.
                 settling.changed(ino, result.outcome() == Outcome.INTERIM);
                 if (pending.contains(ino) || pending.size() < PendingFiles.MAX_FILES) {
                     pending.retryIn(ino, CHANGED_NANOS);

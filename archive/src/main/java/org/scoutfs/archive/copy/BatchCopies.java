@@ -16,12 +16,13 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.error.FsException;
 
 /**
- * Copies a batch of files into a store for the agent that has the lock of that store. The tag of a file is its version.
+ * Copies a batch of files into a store on behalf of the agent that holds the store's lock. The tag of each file in the
+ * batch is its data version.
  */
 public final class BatchCopies {
     private BatchCopies() {}
 
-    /** The files of a writer, as its queue sees them. */
+    /** Describes the files of a writer to its {@link SharedQueue}. */
     record Items(StoreSet stores, Runnable wake) implements SharedQueue.Items<StoreWriter.Item> {
         @Override
         public Batch.Entry entry(StoreWriter.Item file) {
@@ -34,8 +35,8 @@ public final class BatchCopies {
         }
 
         /**
-         * A mover gives up a file that changes, so it gets no large one that never settles. Released contents come out
-         * of another store, whose limit holds too.
+         * Whether another host may copy the file. A mover abandons a file that changes, so it gets no large file that
+         * never settles. Released contents are read from another store, whose traffic limit also applies.
          */
         @Override
         public boolean isMovable(StoreWriter.Item file) {
@@ -50,9 +51,9 @@ public final class BatchCopies {
     }
 
     /**
-     * Returns the files that have got their records.
+     * Copies the files of a batch and sets their records. Returns the inode numbers of the files that have got records.
      *
-     * @param threadCount of the executor
+     * @param threadCount the number of threads of the executor
      */
     public static Set<Long> run(
             Batch batch, Staging staging, ArchiveStore store, ExecutorService threads, int threadCount)
@@ -83,7 +84,7 @@ public final class BatchCopies {
                 }
             } while (!staging.context().isStopped() && writer.await());
         } finally {
-            // The other agent tries again, and reports what stays wrong.
+            // Withdraw this agent's reports: the other agent retries the files, and reports those that still fail.
             due.forEach(file -> files.over(file.ino()));
         }
         return archived;

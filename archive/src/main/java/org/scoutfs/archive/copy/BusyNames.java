@@ -27,9 +27,10 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
 /**
- * Saves names under which one new file follows another, as when a program saves by rename, so fast that none lives
- * until its copy is recorded. A name that two states have with different files and no contents is opened by name. What
- * it has then is stored as the interim copy of the file that the state has under that name. One thread.
+ * Saves contents for names whose files are replaced so fast that none lives until its copy is recorded, as when a
+ * program saves by rename. If two states have different files without copies under one name, this class opens the name.
+ * It stores the contents that it finds there as the interim copy of the file that the state has under that name. Not
+ * thread-safe.
  */
 public final class BusyNames {
     private static final int MAX_NAMES = 10_000;
@@ -42,7 +43,7 @@ public final class BusyNames {
     private final HostClock clock;
     private final Copier copier;
 
-    /** Names that were last seen without contents, the least recently seen first. */
+    /** The names whose files had no copy when they were last seen, the least recently seen first. */
     private final SequencedMap<Name, Seen> names = new LinkedHashMap<>();
 
     /** A name in a directory. */
@@ -60,20 +61,21 @@ public final class BusyNames {
         this.copier = new Copier(store, stop);
     }
 
-    /** The files that are watched: each was the last one of its name. */
+    /** Returns the inode number that each watched name had when it was last seen. */
     public Set<Long> watched() {
         return names.values().stream().map(Seen::ino).collect(Collectors.toSet());
     }
 
-    /** Some of them have got contents. */
+    /** Stops watching the names of the given files, which now have copies. */
     public void filled(Set<Long> inos) {
         names.values().removeIf(seen -> inos.contains(seen.ino));
     }
 
     /**
-     * A state is about to have a file of which the store has nothing.
+     * Notes that a state is about to include a file without any copy, and saves an interim copy if the file's name is
+     * busy.
      *
-     * @return the file with an interim copy; null if it gets none
+     * @return the inode with the record of its interim copy; null if it gets none
      * @throws IOException if the store does not answer
      */
     public @Nullable CatalogInode unfilled(Name name, long ino, CatalogInode inode) throws IOException {
@@ -101,7 +103,7 @@ public final class BusyNames {
                 return null;
             }
             VolumeFile.State state = file.state();
-            // The contents get the owner and permissions of the state's file, so they must be the same.
+            // The saved contents get the owner and permissions of the state's file, so both files must have the same.
             if (!file.owner().equals(new VolumeFile.Owner(item.uid(), item.gid(), item.mode()))
                     || state.size() == 0
                     || state.offline() > 0) {
@@ -126,12 +128,12 @@ public final class BusyNames {
                             .text())));
             return inode.withXattrs(xattrs);
         } catch (FsException | ObjectException e) {
-            // It is gone, or the store takes no single files. The archiver reports what is wrong with a file.
+            // The file is gone, or the store takes no single files. The archiver reports the problems of files.
             return null;
         }
     }
 
-    /** Null if a rule keeps the file that has the name now out of the store. */
+    /** Opens the file that now has the name. Returns null if a rule excludes that file from the store. */
     private @Nullable VolumeFile openIncluded(Name name) throws FsException {
         long ino = volume.lookup(name.directory, NameText.encode(name.text));
         FileStatus file = statuses.read(ino);

@@ -18,33 +18,40 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 
-/** Copies contents into the store. Threads may share it; each copy has a buffer of one part, or of a small file. */
+/**
+ * Copies the contents of files into a store. Thread-safe: each copy has its own buffer, of the size of one part or of a
+ * small file.
+ */
 public final class Copier {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    /** So many zeros are hashed between two checks whether to stop. */
+    /** The number of zero bytes that are hashed between two checks for a stop request. */
     private static final long HOLE_STEP_BYTES = ObjectWriter.HOLE_STEP_PARTS * PART;
 
     private final ArchiveStore store;
     private final BooleanSupplier stop;
 
     /**
-     * Contents in the store.
+     * A finished copy: its location in the store, and its sum.
      *
-     * @param sha256 their {@link ContentsSum}; empty if the holes are too large for that
+     * @param sha256 the {@link ContentsSum} of the contents; empty if the holes are too large to hash
      */
     public record Copied(CopyLocation place, String sha256) {}
 
-    /** @param stop when true, copies end without a result */
+    /**
+     * Creates a copier.
+     *
+     * @param stop when it returns true, running copies end without a result
+     */
     public Copier(ArchiveStore store, BooleanSupplier stop) {
         this.store = store;
         this.stop = stop;
     }
 
     /**
-     * Copies a file at one version.
+     * Copies one data version of a file.
      *
-     * @return the object; null if the file changed meanwhile, or it is to stop
+     * @return the location of the copy; null if the file changed meanwhile, or after a stop request
      * @throws IOException if the store cannot be written
      * @throws FsException if the file cannot be read
      */
@@ -55,10 +62,11 @@ public final class Copier {
     }
 
     /**
-     * As the other, with the sum.
+     * Copies a file, and returns the location and sum of the copy; null if the file changed meanwhile, or after a stop
+     * request.
      *
-     * @param unchanged false: the object is made even if the file changes meanwhile, unless it becomes shorter
-     * @param given whether the user has given a sum
+     * @param unchanged if false, the copy is kept even if the file changes meanwhile, unless the file becomes shorter
+     * @param given whether the user has given a sum for the file
      */
     public @Nullable Copied copy(FileVersion as, VolumeFile file, boolean unchanged, boolean given)
             throws IOException, FsException {
@@ -87,7 +95,7 @@ public final class Copier {
                 writer.part(part);
                 at += part.byteSize();
             }
-            // once before the object gets its name, so that most changes leave nothing in the store
+            // Check for a change before the object gets its name, so that most changes leave nothing in the store.
             VolumeFile.State now = file.state();
             return (unchanged ? now.version() == as.version() : now.size() >= size)
                     ? new Copied(writer.finish(), writer.sha256())
@@ -96,8 +104,8 @@ public final class Copier {
     }
 
     /**
-     * Counts the parts with data where that matters: a huge sparse file is a small object, and a file that is mostly
-     * holes may have them within its parts.
+     * Adds the number of bytes in parts with data to the description of a sparse file. The store needs it, because a
+     * huge sparse file makes a small object, and a file that is mostly holes may have them within its parts.
      */
     private static FileVersion counted(FileVersion file, VolumeFile contents) throws FsException {
         if (file.holeBytes() < (file.size() < FileVersion.HUGE_BYTES ? file.size() / 2 : PART)) {
@@ -114,11 +122,12 @@ public final class Copier {
     }
 
     /**
-     * Copies an object of another store.
+     * Copies contents from other stores into this store.
      *
-     * @param state of the file now, which may know of holes that the object has as zeros; null if it is gone
-     * @return null if it is to stop
-     * @throws SourceException if the other stores fail; any other failure is of this store
+     * @param state the file's present state, which may show holes that the source has as zeros; null if the file is
+     *     gone
+     * @return the new copy; null after a stop request
+     * @throws SourceException if the other stores fail; any other exception is a failure of this store
      */
     public @Nullable Copied copy(long ino, CopyReader source, Timespec mtime, VolumeFile.@Nullable State state)
             throws IOException {
@@ -181,13 +190,13 @@ public final class Copier {
         }
     }
 
-    /** Of a file that is online. */
+    /** Returns the {@link FileVersion} that describes an online file in the given state. */
     public static FileVersion version(long ino, VolumeFile.State state) {
         long holes = state.size() - state.online() * VolumeFile.BLOCK;
         return new FileVersion(ino, state.version(), state.size(), holes, state.mtime());
     }
 
-    /** Whether a file shares an object with others. */
+    /** Whether a file goes into a pack, and not into an object of its own. */
     boolean isPacked(VolumeFile.State state) {
         return store.isPacked() && isSmall(state);
     }
@@ -197,10 +206,10 @@ public final class Copier {
     }
 
     /**
-     * Makes the object of a small file, without the store.
+     * Reads a small file and encodes its object in memory, without using the store.
      *
-     * @param unchanged as for a copy
-     * @return null if the file changed meanwhile
+     * @param unchanged if false, the object is returned even if the file changes meanwhile
+     * @return the object; null if the file changed meanwhile
      */
     PackWriter.@Nullable Encoded encode(long ino, VolumeFile file, VolumeFile.State state, boolean unchanged)
             throws FsException {
@@ -214,7 +223,10 @@ public final class Copier {
         }
     }
 
-    /** How many bytes from a place on are a hole, in whole parts or up to the end: one call for the largest hole. */
+    /**
+     * Returns the length of the hole at an offset, in whole parts or up to the end of the file. It needs only one call,
+     * however large the hole is.
+     */
     private static long hole(VolumeFile file, long from, long size) throws FsException {
         long data = file.nextData(from);
         return data < 0 || data >= size ? size - from : (data - from) / PART * PART;

@@ -4,18 +4,18 @@ import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.volume.VolumeFile;
 
 /**
- * How files are archived.
+ * The options for copying files into a store.
  *
- * @param settleSeconds how long a small file must be unchanged; see {@link Settling}
- * @param once no file waits, neither to settle nor for others that share its pack
- * @param copies threads that copy
+ * @param settleSeconds how long a small file must be unchanged before it is copied; see {@link Settling}
+ * @param once if true, no file waits, neither to settle nor for other files to fill its pack
+ * @param copies the number of threads that copy
  */
 public record CopyOptions(long settleSeconds, boolean once, int copies) {
     /**
-     * How long a file has to be unchanged before it is copied.
+     * Returns how long a file has to be unchanged before it is copied.
      *
-     * @param ruleSeconds the settling time of its rule; negative if that has none
-     * @param recorded whether a store has an earlier version
+     * @param ruleSeconds the settling time of the file's rule; negative if the rule has none
+     * @param recorded whether a store has a copy of an earlier data version
      */
     public long waitSeconds(long ruleSeconds, VolumeFile.State file, boolean recorded) {
         if (ruleSeconds < 0 && !recorded && Copier.isSmall(file)) {

@@ -24,7 +24,10 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.error.FsException;
 
-/** Decides for a batch of changed files which of them one store needs now. The thread of the archiver calls it. */
+/**
+ * Decides which files of a batch of changed files have to be copied into one store now. Only the archiver's thread
+ * calls it.
+ */
 final class CopyPlanner {
     private static final long WRITTEN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -37,9 +40,11 @@ final class CopyPlanner {
     private final Settling settling;
 
     /**
-     * The files of a batch: each is either decided or to be copied.
+     * The plan for a batch of files.
      *
-     * @param releasable those of the due files whose copies let them be released
+     * @param decided the files that already have their result, and are not copied now
+     * @param due the files to copy
+     * @param releasable those of the due files that can be released once they are copied
      */
     record Plan(List<StoreWriter.Done> decided, List<StoreWriter.Item> due, List<Long> releasable) {}
 
@@ -53,7 +58,10 @@ final class CopyPlanner {
         this.settling = settling;
     }
 
-    /** The marks of the files that a rule leaves out are durable with the next position. */
+    /**
+     * Plans a batch, and marks the files that a rule excludes from the store. These marks become durable with the next
+     * saved position.
+     */
     Plan plan(List<Long> inos) throws FsException, IOException {
         Map<Long, FileStatus> found = new HashMap<>();
         statuses.read(inos).forEach(file -> found.put(file.ino(), file));
@@ -77,20 +85,26 @@ final class CopyPlanner {
         return plan;
     }
 
-    /** A mount also opens a file without a name, if a program of its host has that file open. */
+    /**
+     * Returns the result for a file whose status could not be read. Such a file may still open: a mount also opens a
+     * file without a name if a program on its host has that file open.
+     */
     private Result unread(long ino) throws FsException, IOException {
         return files.withFile(ino, Volume.Access.READ, _ -> {
             List<FsException> failures = new ArrayList<>();
             boolean nameless =
                     statuses.facts(List.of(ino), (_, e) -> failures.add(e)).isEmpty() && failures.isEmpty();
-            // It may have got its name just now.
+            // The file may have got a name just now.
             return nameless || statuses.read(ino) != null
                     ? Result.of(Result.Outcome.NAMELESS)
                     : files.failed(ino, "its attributes cannot be read");
         });
     }
 
-    /** Returns the files that could not be marked. They are copied, since they would never be found again. */
+    /**
+     * Marks the files that a rule excludes from the store. Returns the files that could not be marked; these are
+     * copied, because nothing would find them later.
+     */
     private Set<Long> markExcluded(List<FileStatus> batch) throws FsException {
         List<AttributeChange> marks = batch.stream()
                 .filter(file -> file.hasContents() && !file.rule().includes(store.id()))
@@ -104,7 +118,10 @@ final class CopyPlanner {
         return unmarked;
     }
 
-    /** Returns null after it has added the file to those that are due. */
+    /**
+     * Returns the result for a file that is not copied now. Otherwise it adds the file to the plan's due files, and
+     * returns null.
+     */
     private @Nullable Result decide(FileStatus file, boolean unmarked, Plan plan) throws FsException {
         VolumeFile.State state = file.state();
         SumCheck sum = SumCheck.of(statuses.indexes() == null ? null : file.facts());
@@ -121,7 +138,7 @@ final class CopyPlanner {
         sum.mark(volume, null);
         boolean recorded = ArchiveRecord.of(file.facts(), store) != null;
         boolean releasable = isReleasable(file);
-        // The time to settle that a rule names holds.
+        // A settling time from a rule is never shortened.
         boolean hurried =
                 releasable && context.pressure().isUrgent() && file.rule().settleSeconds() < 0;
         Settling.Verdict verdict = StoreWriter.Item.isElsewhere(file, stores)
@@ -134,14 +151,14 @@ final class CopyPlanner {
             return Result.waiting(written ? Math.min(verdict.waitNanos(), WRITTEN_NANOS) : verdict.waitNanos());
         }
         plan.due.add(StoreWriter.Item.of(file, !verdict.overdue(), sum.isGiven(), stores));
-        // A file that never settles is copied again and again, and never released.
+        // A file that never settles makes no room: it is copied again and again, and never released.
         if (releasable && (!verdict.overdue() || !recorded && Copier.isSmall(state))) {
             plan.releasable.add(file.ino());
         }
         return null;
     }
 
-    /** Whether only the lack of copies keeps a file on the data device. */
+    /** Whether the file could be released as soon as it has its copies. */
     private boolean isReleasable(FileStatus file) {
         return file.state().online() > 0
                 && file.rule().releases()

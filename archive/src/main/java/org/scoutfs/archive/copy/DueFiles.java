@@ -9,11 +9,11 @@ import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
-/** Finds the files that a rule had kept out of a store, and that are due there now. One thread. */
+/** Finds the files that a rule had excluded from a store, and that now have to be copied into it. Not thread-safe. */
 final class DueFiles {
     private static final int BATCH = 1024;
 
-    /** Between two rounds through the files that are due, so many times as long as the last one took. */
+    /** The pause between two rounds through the due files, as a multiple of the duration of the last round. */
     private static final int PAUSE_FACTOR = 10;
 
     private final FileStatuses statuses;
@@ -31,9 +31,9 @@ final class DueFiles {
     }
 
     /**
-     * The next files that were left out and are due now; none at the end of a round.
+     * Returns the next batch of files that were excluded and are due now; empty at the end of a round.
      *
-     * @param now whether a round begins although the last one has just ended
+     * @param now whether to begin a new round without waiting for the pause after the last one
      */
     List<Long> due(boolean now) throws FsException {
         RuleBook rules = statuses.book();
@@ -55,7 +55,7 @@ final class DueFiles {
         return batch.stream().map(Marked::ino).toList();
     }
 
-    /** Whether {@link #due} has more at once. */
+    /** Whether a round is in progress, so that {@link #due} can be called again at once. */
     boolean isInRound() {
         return !next.equals(first);
     }

@@ -24,14 +24,17 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Turns what is wrong with one file into a {@link Result}, and reports it. All threads. */
+/** Turns the failure of one file into a {@link Result}, and reports the failure. Thread-safe. */
 public final class FileResults {
     private final Staging staging;
     private final Volume volume;
     private final ArchiveStore store;
     private final AgentLog log;
 
-    /** The files that this has reported as failed or cold. Those of other stores are not its to withdraw. */
+    /**
+     * The files that this object has reported as failed or cold. It withdraws only these reports, and not those for
+     * other stores.
+     */
     private final Set<Long> reported = ConcurrentHashMap.newKeySet();
 
     FileResults(Staging staging, ArchiveStore store) {
@@ -48,10 +51,10 @@ public final class FileResults {
     }
 
     /**
-     * Does something with a file.
+     * Opens a file and runs a step on it. A failure that concerns only this file is returned as a result.
      *
      * @throws FsException if the volume does not answer any more
-     * @throws IOException if the store does not
+     * @throws IOException if the store does not answer
      */
     public Result withFile(long ino, Volume.Access access, Step step) throws FsException, IOException {
         try (VolumeFile file = volume.open(ino, access)) {
@@ -80,7 +83,7 @@ public final class FileResults {
         }
     }
 
-    /** Nothing keeps this file from the archive any more. */
+    /** Withdraws the reported troubles of a file, because nothing prevents archiving it any more. */
     void over(long ino) {
         if (reported.remove(ino)) {
             log.troubles().over(ArchiveTrouble.ARCHIVING, ino);
@@ -88,7 +91,10 @@ public final class FileResults {
         }
     }
 
-    /** The file is checked again each minute, since the index of contents does not show a corrected sum. */
+    /**
+     * Marks and reports a file whose given sum differs from that of its contents. The file is checked again each
+     * minute, because correcting the sum does not show in the index of contents.
+     */
     Result wrongSum(long ino, SumCheck sum, ArchiveRecord copy) throws FsException {
         sum.mark(volume, copy.sha256());
         String what = volume.name(ino) + ": " + sum.whyNot(copy);
@@ -110,15 +116,19 @@ public final class FileResults {
         return Result.of(Outcome.FAILED);
     }
 
-    /** Whether a file has offline contents. Blocks beyond the end, which an interrupted truncate leaves, are none. */
+    /**
+     * Whether a file has offline contents. Offline blocks beyond its end, which an interrupted truncate leaves, do not
+     * count.
+     */
     public static boolean isOffline(VolumeFile file, VolumeFile.State state) throws FsException {
         return state.offline() > 0 && !file.offline(0, state.size()).isEmpty();
     }
 
     /**
-     * Stages a file that has changed while it was offline: no store has its present contents.
+     * Stages a file so that it can be copied. This is needed if it changed while it was offline, because no store has
+     * its present contents.
      *
-     * @return null if it is online now
+     * @return null if the file is online now; else the result for the file
      */
     public @Nullable Result stageFirst(long ino, VolumeFile file) throws FsException, IOException {
         try {
@@ -135,12 +145,15 @@ public final class FileResults {
         CopyReader source = staging.sources().openElsewhere(ino, file, contents, store);
         if (source.version() != state.version() || source.size() != state.size()) {
             source.close();
-            throw new IOException("no store that answers has its present version");
+            throw new IOException("none of the reachable stores has a copy of its present contents");
         }
         return source;
     }
 
-    /** The store that offline contents have to come from is another one, so this one goes on. */
+    /**
+     * Returns the result for an offline file whose contents cannot be read from another store. Only the file fails, and
+     * not this store.
+     */
     public Result unavailable(long ino, IOException why) throws FsException, IOException {
         if (why instanceof UnloadedException) {
             // Media are read only in the order of the requests. The file is copied when it is online.

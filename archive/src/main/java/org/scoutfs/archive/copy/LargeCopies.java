@@ -13,19 +13,22 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.movers.SharedQueue;
 
 /**
- * Copies large files on a few of the threads that copy, and never on all, so that hours of one file delay no other. One
- * thread calls.
+ * Copies large files on a few of the copy threads, never on all, so that a copy that takes hours does not delay other
+ * files. Not thread-safe.
  */
 final class LargeCopies {
-    /** A file with more is copied here. */
+    /** A file with more bytes than this counts as large. */
     private static final long LARGE_BYTES = 256L << 20;
 
     private static final int MAX_FILES = 5000;
 
-    /** Each of these files has many parts in flight. One of the slots that a link assures stays for the other files. */
+    /**
+     * The maximum number of large files that are copied at once. Each has many parts in flight. This leaves one of the
+     * link's guaranteed slots for other files.
+     */
     private static final int MAX_LANES = 3;
 
-    /** Their line in the queue. */
+    /** The line of the {@link SharedQueue} in which large files wait. */
     static final int LINE = 1;
 
     private final ObjectCopies copies;
@@ -53,9 +56,12 @@ final class LargeCopies {
         return files.isEmpty();
     }
 
-    /** Takes a file if it is large and there is room, and returns whether it has. The caller adds it to the line. */
+    /**
+     * Accepts a file if it is large and the limit of files is not reached, and returns whether it did. The caller then
+     * adds the file to {@link #LINE}.
+     */
     boolean accept(StoreWriter.Item file) {
-        // The holes of a file that gets a sum are hashed, too.
+        // The holes of a file that gets a sum count too, because they are hashed.
         long bytes = file.isSummed() ? file.state().size() : file.bytes();
         return bytes > LARGE_BYTES && files.size() < MAX_FILES && files.add(file.ino());
     }
@@ -65,7 +71,7 @@ final class LargeCopies {
         files.remove(ino);
     }
 
-    /** Has the files of the line copied. */
+    /** Starts copying the waiting large files, as far as lanes are free. */
     void start() {
         while (!queue.isEmpty(LINE) && lanes.tryAcquire()) {
             threads.execute(this::drain);

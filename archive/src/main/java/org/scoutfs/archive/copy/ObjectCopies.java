@@ -19,12 +19,15 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Copies one file into an object of its own, or reads it for a pack. All threads. */
+/** Copies one file into an object of its own, or reads it for a pack. Thread-safe. */
 final class ObjectCopies {
-    /** A copy holds a part of the file, and a part of an upload. */
+    /** The most memory that one copy reserves: it holds one part of the file and one part of an upload. */
     private static final long MAX_MEMORY_BYTES = 20L << 20;
 
-    /** The time of a larger file depends on how many of its parts were in flight. */
+    /**
+     * Only files up to this size are used to measure the link, because the time of a larger file depends on how many of
+     * its parts were in flight.
+     */
     private static final long MAX_MEASURED_BYTES = 16L << 20;
 
     private final ArchiveStore store;
@@ -33,9 +36,9 @@ final class ObjectCopies {
     private final BooleanSupplier stop;
 
     /**
-     * What one copy has given.
+     * The outcome of copying one file: either a result, or contents for a pack.
      *
-     * @param small the file as it was read for a pack; then there is no result yet
+     * @param small the file as it was read for a pack; if it is set, there is no result yet
      */
     record Step(@Nullable Result result, Packer.@Nullable Small small) {}
 
@@ -69,7 +72,8 @@ final class ObjectCopies {
             return new Step(Result.of(Outcome.STOPPED), null);
         }
         List<Packer.Small> read = new ArrayList<>();
-        // The cache has the bytes of a write before the volume has them and their version, so the device is read.
+        // Read the device, because the cache has the bytes of a write before the volume has them and their data
+        // version.
         Result result = files.withFile(item.ino(), Volume.Access.READ_DEVICE, file -> copy(item, file, read::add));
         return result.outcome() == Outcome.IN_FLIGHT ? new Step(null, read.getFirst()) : new Step(result, null);
     }
@@ -113,7 +117,7 @@ final class ObjectCopies {
         return copy == null ? files.interrupted() : Result.written(ino, state, copy);
     }
 
-    /** Released contents go from store to store: through the volume they would fill its data device. */
+    /** Copies a released file directly from another store. Staging it first would fill the data device. */
     private Result fromOtherStore(long ino, VolumeFile file, VolumeFile.State state, Consumer<Packer.Small> pack)
             throws FsException, IOException {
         CopyReader source;
@@ -139,7 +143,10 @@ final class ObjectCopies {
         }
     }
 
-    /** A store that has no room for one large file, or fails at it, may still take the others. */
+    /**
+     * Turns a store's failure at one large file into a failure of that file, because the store may still take other
+     * files. It rethrows any other failure.
+     */
     private Result refused(long ino, VolumeFile.State state, IOException why) throws IOException {
         if (why instanceof ObjectException || Copier.isSmall(state) || !store.takesObjects()) {
             throw why;

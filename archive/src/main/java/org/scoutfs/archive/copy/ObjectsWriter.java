@@ -30,28 +30,31 @@ import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 
 /**
- * The writer of a store in a directory or a bucket. Files are copied on the threads of an executor, and confirmed in
- * the order in which they were added. Small ones are read many with one call, and wait until their pack is complete.
- * Large ones are copied beside the others, which do not wait for them. The agents of other hosts take a part of a
- * backlog, and give these files their records themselves.
+ * The writer for a store in a directory or a bucket. Files are copied on the threads of an executor, and confirmed in
+ * the order in which they were added. Small files are read in groups with one call, and are confirmed when their pack
+ * is complete. Large files are copied separately, so that the others do not wait for them. The agents of other hosts
+ * take over part of a backlog, and set the records of those files themselves.
  */
 final class ObjectsWriter implements StoreWriter {
-    /** How long a small file waits for others that share its pack. */
+    /** How long a small file waits for other files to fill its pack. */
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A group has so many files, or more until it has 512 KiB or 256 files. Its small ones are read with one call. */
+    /**
+     * The number of files that are added to a group at a time, until it has 512 KiB or 256 files. The small files of a
+     * group are read with one call.
+     */
     private static final int TOGETHER = 16;
 
     private static final int GROUPS_PER_BATCH = 32;
     private static final int GROUP_FILES = 256;
 
-    /** So many groups are in flight. That limits the small files in memory. */
+    /** The maximum number of groups in flight. It limits the number of small files in memory. */
     private static final int GROUPS_AHEAD = 4;
 
-    /** The line in the queue of the files that are not large. */
+    /** The line of the {@link SharedQueue} in which the files wait that are not large. */
     private static final int LINE = 0;
 
-    /** Between two polls for the end of a large copy. */
+    /** The time between two polls for the end of a large copy. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Staging staging;
@@ -72,7 +75,9 @@ final class ObjectsWriter implements StoreWriter {
     private record Started(long ino, Future<ObjectCopies.Step> step) {}
 
     /**
-     * @param threadCount of the executor
+     * Creates a writer.
+     *
+     * @param threadCount the number of threads of the executor
      * @param wake is called when the writer has become {@linkplain #isDue due}
      */
     ObjectsWriter(
@@ -105,13 +110,13 @@ final class ObjectsWriter implements StoreWriter {
         }
     }
 
-    /** As {@link #add}, for files that no other host is to get. */
+    /** Adds files like {@link #add}, but never gives them to another host. */
     void keep(List<Item> files) {
         files.forEach(file -> waiting.keep(accept(file), file));
         large.start();
     }
 
-    /** Returns the line of a new file. */
+    /** Registers a new file, and returns the line of the queue that it belongs in. */
     private int accept(Item file) {
         if (large.accept(file)) {
             done.add(new Done(file.ino(), Result.of(Result.Outcome.IN_FLIGHT)));
@@ -154,7 +159,10 @@ final class ObjectsWriter implements StoreWriter {
         return results;
     }
 
-    /** Only a record shows that a file is done: it may have changed since, and the archiver has passed that over. */
+    /**
+     * Processes the files that other hosts have returned. A file is done only if it has a current record: it may have
+     * changed since, and the archiver has skipped that change. The other files are copied here.
+     */
     private void takeReturned() throws FsException {
         List<SharedQueue.Returned<Item>> returned = waiting.returned();
         if (returned.isEmpty()) {
@@ -178,7 +186,10 @@ final class ObjectsWriter implements StoreWriter {
         }
     }
 
-    /** Returns whether a copy is in flight that ends soon, unless there are results to give first. */
+    /**
+     * Starts further groups, unless there are results to return first. Returns whether a copy is in flight that will
+     * end soon.
+     */
     private boolean startMore() throws FsException, IOException, InterruptedException {
         if (started.isEmpty() && done.isEmpty()) {
             while (!waiting.isEmpty(LINE) && groups.size() < GROUPS_AHEAD) {
@@ -228,7 +239,10 @@ final class ObjectsWriter implements StoreWriter {
         return all;
     }
 
-    /** Returns null if the file has to be opened. */
+    /**
+     * Encodes a small file that was read with its group. Returns null if the file has to be opened and copied on its
+     * own.
+     */
     private static Packer.@Nullable Small pack(Item item, @Nullable SmallFile read) {
         if (read == null
                 || read.contents().length == 0
@@ -275,7 +289,7 @@ final class ObjectsWriter implements StoreWriter {
         return hasFiles || !done.isEmpty();
     }
 
-    /** Large copies go on. */
+    /** Cancels the pending copies and discards the open pack. Large copies keep running. */
     @Override
     public void close() throws IOException {
         groups.forEach(group -> group.cancel(false));

@@ -11,8 +11,8 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.host.HostClock;
 
 /**
- * Gathers small files into packs of the store, in the order in which they are given: that of their changes, and so
- * mostly that in which they are read together again. One thread.
+ * Gathers small files into packs, in the order in which they are added. That is the order of their changes, and so
+ * mostly the order in which they are read again. Not thread-safe.
  */
 final class Packer implements AutoCloseable {
     /** A small file as it was read. */
@@ -25,7 +25,11 @@ final class Packer implements AutoCloseable {
     private @Nullable PackWriter pack;
     private long sinceNanos;
 
-    /** @param delayNanos how long the first file of a pack may wait for others */
+    /**
+     * Creates a packer.
+     *
+     * @param delayNanos how long the first file of a pack may wait for other files
+     */
     Packer(ArchiveStore store, HostClock clock, long delayNanos) {
         this.store = store;
         this.clock = clock;
@@ -55,7 +59,11 @@ final class Packer implements AutoCloseable {
         return open != null && open.isFull();
     }
 
-    /** Makes what was added durable. @return all of it */
+    /**
+     * Completes the open pack and makes it durable.
+     *
+     * @return the files in that pack
+     */
     List<Result.Written> finish() throws IOException {
         PackWriter open = pack;
         if (open == null) {
@@ -67,7 +75,7 @@ final class Packer implements AutoCloseable {
         return complete;
     }
 
-    /** Gives up what was added since the last pack. */
+    /** Discards the open pack, with the files that were added to it. */
     @Override
     public void close() throws IOException {
         PackWriter open = pack;

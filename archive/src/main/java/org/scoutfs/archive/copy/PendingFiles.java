@@ -13,18 +13,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
-/** Files behind the position that are not archived yet, and when each is tried again. One thread. */
+/**
+ * The files that the position has passed but that are not archived yet, with the time of each one's retry. Not
+ * thread-safe.
+ */
 final class PendingFiles {
-    /** More failed files are not listed, but {@linkplain SkippedFiles skipped}. */
+    /** The maximum number of failed files in the list. Further ones are {@linkplain SkippedFiles skipped}. */
     static final int MAX_FAILED = 10_000;
 
-    /** With those that wait. */
+    /** The maximum number of all files in the list: the failed ones, and those that only wait. */
     static final int MAX_FILES = 2 * MAX_FAILED;
 
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_DOUBLINGS = 6;
 
-    /** While programs wait for space, so many failed copies at a time are tried again after so long. */
+    /**
+     * The number of failed copies that are retried early at a time while programs wait for space. Each must have failed
+     * at least {@code HURRIED_NANOS} ago.
+     */
     private static final int HURRIED_FILES = 16;
 
     private static final long HURRIED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,12 +39,14 @@ final class PendingFiles {
     private final SortedMap<Long, Retry> files = new TreeMap<>();
     private int failed;
 
-    /** Those of the failed files that only have no name. */
+    /** The files that count as failed only because they have no name. */
     private final Set<Long> nameless = new HashSet<>();
 
     /**
-     * @param failures in a row; 0 if the file only waits
-     * @param failedNanos when its copy has failed; null if it has another fault, or none
+     * The next attempt for a file.
+     *
+     * @param failures the number of failures in a row; 0 if the file only waits
+     * @param failedNanos when copying the file failed; null if it has failed in another way, or not at all
      */
     private record Retry(long nanos, int failures, @Nullable Long failedNanos) {
         long ageNanos(long nowNanos) {
@@ -58,7 +66,10 @@ final class PendingFiles {
         return files.size();
     }
 
-    /** Files without a name do not count: they are deleted and still open, or not linked yet. */
+    /**
+     * Returns the number of failed files. Files without a name do not count: they are deleted and still open, or not
+     * linked yet.
+     */
     int failed() {
         return failed - nameless.size();
     }
@@ -80,7 +91,10 @@ final class PendingFiles {
         return retry != null && retry.failures > 0;
     }
 
-    /** Makes the files due that only wait, and some whose copies have failed: their store may have room by now. */
+    /**
+     * Makes all waiting files due at once, and also a few files whose copies have failed, because their store may have
+     * room by now.
+     */
     void hurry() {
         long now = clock.nanoTime();
         files.replaceAll((_, retry) -> retry.failures == 0 ? new Retry(now, 0, null) : retry);
@@ -92,16 +106,16 @@ final class PendingFiles {
                 .forEach(file -> file.setValue(new Retry(now, file.getValue().failures, null)));
     }
 
-    /** Nothing is wrong with the file. */
+    /** Schedules another check of a file that has not failed. */
     void retryIn(long ino, long nanos) {
         put(ino, new Retry(clock.nanoTime() + nanos, 0, null));
     }
 
     /**
-     * The file is tried again in a minute.
+     * Schedules a retry of a failed file in a minute.
      *
-     * @param costly whether that may copy much: then each failure doubles the time, up to about an hour
-     * @return false if there is no room for it
+     * @param costly whether a retry may copy much data; if so, each failure doubles the delay, up to about an hour
+     * @return false if the list is full
      */
     boolean retryFailed(long ino, boolean costly) {
         Retry before = files.get(ino);
@@ -116,7 +130,7 @@ final class PendingFiles {
         return true;
     }
 
-    /** As {@link #retryFailed}, for a file that has no name. */
+    /** Schedules a retry of a file that has no name, like {@link #retryFailed}. */
     boolean retryNameless(long ino) {
         return retryFailed(ino, false) && nameless.add(ino);
     }

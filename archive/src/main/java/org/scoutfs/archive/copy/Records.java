@@ -25,7 +25,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
-/** Gives files the records of their new copies in one store, many with one call where the mount can do that. */
+/**
+ * Sets the records of new copies in one store on their files. It sets many with one call if the mount supports that.
+ */
 final class Records {
     private static final int TOGETHER = 1024;
 
@@ -45,7 +47,10 @@ final class Records {
         this.log = context.log();
     }
 
-    /** A change right after this makes the record one of an old version, with which nothing can be released. */
+    /**
+     * Sets the records of the copies, and returns a result for each file. If a file changes right afterwards, its
+     * record names an old data version, and cannot be used to release it.
+     */
     List<StoreWriter.Done> set(List<Written> copies) throws FsException, IOException, InterruptedException {
         List<Future<Set<Long>>> batches = new ArrayList<>();
         for (int from = 0; from < copies.size(); from += TOGETHER) {
@@ -73,7 +78,10 @@ final class Records {
         return done;
     }
 
-    /** A few records do not wait behind the copies that occupy the threads. */
+    /**
+     * Runs work on the executor or, for a few records, on the calling thread, so that it does not wait behind running
+     * copies.
+     */
     private <T> Future<T> run(boolean inParallel, Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
         if (inParallel && !threads.isShutdown()) {
@@ -84,7 +92,10 @@ final class Records {
         return task;
     }
 
-    /** The given sums are read again: a sum is often given just after the contents. */
+    /**
+     * Sets many records with one call, and returns the files that got theirs. It reads the given sums again, because a
+     * sum is often given just after the contents were written.
+     */
     private Set<Long> setTogether(List<Written> copies) throws FsException {
         Map<Long, SumCheck> sums =
                 SumCheck.of(volume, copies.stream().map(Written::ino).toList());
@@ -107,7 +118,10 @@ final class Records {
                 copy.copy().sha256());
     }
 
-    /** Handles what the batch has left out: the file has changed, has a wrong sum, or the mount takes no batches. */
+    /**
+     * Sets the record of a file that the batch has left out, because the file has changed, its sum is wrong, or the
+     * mount takes no batches.
+     */
     private Result setAlone(VolumeFile file, Written copy) throws FsException {
         VolumeFile.State state = copy.state();
         SumCheck sum = SumCheck.of(volume, copy.ino());

@@ -4,37 +4,40 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.volume.VolumeFile;
 
 /**
- * What became of one file.
+ * The result of trying to archive one file.
  *
- * @param waitNanos only if it is {@link Outcome#WAITING}
- * @param written only if it is {@link Outcome#WRITTEN}
+ * @param waitNanos how long the file has to wait; only for {@link Outcome#WAITING}
+ * @param written the new copy; only for {@link Outcome#WRITTEN}
  */
 public record Result(
         Outcome outcome, long waitNanos, @Nullable Written written) {
-    /** A copy that is durable, of a file as it was when it was read. */
+    /** A durable copy, with the state that the file had when it was read. */
     public record Written(long ino, VolumeFile.State state, Copier.Copied copy) {}
 
     /** The kinds of results. */
     public enum Outcome {
-        /** The store has it, and it has to get its record. */
+        /** The store has a copy, and the file still has to get its record. */
         WRITTEN,
-        /** It has got its record. */
+        /** The file has got its record. */
         ARCHIVED,
-        /** There is nothing to do. */
+        /** The file needs no copy. */
         CURRENT,
-        /** It has not settled. */
+        /** The file has changed too recently, and waits to settle. */
         WAITING,
-        /** The writer has it, and gives another result later. The position may pass it meanwhile. */
+        /**
+         * The writer is copying the file, and returns another result later. The position may move past the file
+         * meanwhile.
+         */
         IN_FLIGHT,
-        /** It changed while it was copied, and the store has nothing new of it. */
+        /** The file changed while it was being copied, and the store has no new copy. */
         CHANGED,
-        /** It changed, and the store has an interim copy. */
+        /** The file changed, and the store has an interim copy. */
         INTERIM,
-        /** It has no name, but may get one without another change of its contents. */
+        /** The file has no name, but may get one without another change of its contents. */
         NAMELESS,
-        /** It is offline, and the copy that it has to come from is cold. */
+        /** The file is offline, and the copy from which it has to be read is in cold storage. */
         COLD,
-        /** Its given sum is not that of its contents; the store has an interim copy. */
+        /** The sum that the user has given does not match the file's contents. The store has an interim copy. */
         WRONG_SUM,
         /** This file cannot be archived now. */
         FAILED,

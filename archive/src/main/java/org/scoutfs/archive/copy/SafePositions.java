@@ -9,14 +9,14 @@ import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Finds the position that may be saved while the writer has files: the last one before which none of them came. One
- * thread.
+ * Finds the position in the index that is safe to save while the writer still has files: the latest position that lies
+ * before all of these files. Not thread-safe.
  */
 final class SafePositions {
-    /** A new position replaces the last one beyond so many. */
+    /** The maximum number of remembered positions. Beyond it, a new position replaces the last one. */
     private static final int MAX_POSITIONS = 10_000;
 
-    /** The files that hold the position back, with the numbers of their arrival, in that order. */
+    /** The files that hold the position back, each with its arrival number, in the order of arrival. */
     private final SequencedMap<Long, Long> held = new LinkedHashMap<>();
 
     private final Deque<Reached> reached = new ArrayDeque<>();
@@ -37,7 +37,10 @@ final class SafePositions {
         return held.size();
     }
 
-    /** Returns null if there is no new position. */
+    /**
+     * Notes the position that was reached, and returns the latest position that has become safe to save; null if there
+     * is no new one.
+     */
     @Nullable
     StorePosition next(StorePosition now) {
         if (!reached.isEmpty() && (reached.getLast().arrivals == arrivals || reached.size() >= MAX_POSITIONS)) {
@@ -57,7 +60,10 @@ final class SafePositions {
         return held.isEmpty() || held.firstEntry().getValue() > count;
     }
 
-    /** A range that was read again since may have its files in the writer. */
+    /**
+     * Returns the union of two skipped ranges. The older range is kept, because its files may have been read again and
+     * still be in the writer.
+     */
     private static StorePosition.@Nullable Skipped both(
             StorePosition.@Nullable Skipped then, StorePosition.@Nullable Skipped now) {
         return then == null || now == null
@@ -68,7 +74,7 @@ final class SafePositions {
                         Math.max(then.files(), now.files()));
     }
 
-    /** Forgets all positions, and the files that the writer has given up. */
+    /** Forgets all positions, and the files that the writer no longer has. */
     void reset(StoreWriter writer) {
         reached.clear();
         held.keySet().removeIf(ino -> !writer.contains(ino));

@@ -7,16 +7,19 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.host.HostClock;
 
 /**
- * Decides when a changed file is copied: each copy is of the whole file, so it waits until the file has been unchanged
+ * Decides when a changed file is copied. Each copy is of the whole file, so a file waits until it has been unchanged
  * for a time that grows with its size. A file that never settles is copied after {@link #OVERDUE} times that long. The
  * first copy of a small file does not wait: it costs little, and a file that is saved by rename lives only until the
- * next save. All threads.
+ * next save. Thread-safe.
  */
 final class Settling {
-    /** While programs wait for space, a file waits only so long. Its writer has closed it, or is named as one. */
+    /**
+     * The settling time while programs wait for space. It can be short, because mounts name the files that are still
+     * being written.
+     */
     private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Beyond so many waiting files, others are copied at once. */
+    /** The maximum number of files that wait to settle. Further files are copied at once. */
     static final int MAX_WAITING = 5000;
 
     private static final int OVERDUE = 6;
@@ -24,7 +27,8 @@ final class Settling {
     private static final long MAX_QUIET_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
     /**
-     * For each so many bytes a file waits once more the settling time: before its first copy, and before later ones.
+     * Before its first copy, a file waits one more settling time for each {@code FIRST_BYTES} of its size.
+     * {@code LATER_BYTES} is the same for later copies.
      */
     private static final double FIRST_BYTES = 100 << 20;
 
@@ -36,15 +40,19 @@ final class Settling {
     private final Map<Long, Watch> watches = new ConcurrentHashMap<>();
 
     /**
+     * What is known of a file that waits to settle.
+     *
      * @param sinceNanos when the file began to wait
-     * @param stableNanos when it was first seen at this version
-     * @param copied whether it has an interim copy
+     * @param stableNanos when the file was first seen at this data version
+     * @param copied whether the file has an interim copy
      */
     private record Watch(long sinceNanos, long version, long stableNanos, boolean copied) {}
 
     /**
-     * @param waitNanos 0 if the file is to be copied now
-     * @param overdue whether it is copied even if it changes meanwhile
+     * The decision when to copy a file.
+     *
+     * @param waitNanos how long the file still has to wait; 0 if it is to be copied now
+     * @param overdue whether the file is copied even if it changes meanwhile
      */
     record Verdict(long waitNanos, boolean overdue) {
         static final Verdict NOW = new Verdict(0, false);
@@ -56,7 +64,7 @@ final class Settling {
         this.clock = clock;
     }
 
-    /** About what a copy of a file with so many blocks costs: holes cost nothing. */
+    /** Returns about how many bytes a copy of a file with this size and number of blocks has. Holes do not count. */
     static long copiedBytes(long size, long blocks) {
         return blocks > size / VolumeFile.BLOCK ? size : blocks * VolumeFile.BLOCK;
     }
@@ -66,7 +74,7 @@ final class Settling {
         return TimeUnit.SECONDS.toNanos(Math.min((long) seconds, Math.max(MAX_QUIET_SECONDS, settleSeconds)));
     }
 
-    /** After how long a file is copied although it has not settled. */
+    /** Returns the time after which a file is copied although it has not settled. */
     long overdueNanos(long size, boolean copied) {
         return overdueNanos(quietNanos(options.settleSeconds(), size, copied));
     }
@@ -76,9 +84,12 @@ final class Settling {
     }
 
     /**
-     * @param recorded whether the store has an earlier version
-     * @param ruleSeconds what the file's rule has in the place of the option, also for its first copy; negative if none
-     * @param hurried whether programs wait for the space of the file
+     * Decides whether a changed file is copied now, or how long it has to wait.
+     *
+     * @param recorded whether the store has a copy of an earlier data version
+     * @param ruleSeconds the settling time of the file's rule, which replaces the option and also applies to the first
+     *     copy; negative if the rule has none
+     * @param hurried whether programs wait for the space that the file occupies
      */
     Verdict decide(long ino, VolumeFile.State state, boolean recorded, long ruleSeconds, boolean hurried) {
         if (options.once()) {
@@ -106,7 +117,7 @@ final class Settling {
         if (untilOverdue <= 0) {
             return Verdict.ANYWAY;
         }
-        // The time of day only shortens the wait, for files that were changed before this agent saw them.
+        // The wall clock can only shorten the wait. That helps files that changed before this agent saw them.
         long age = TimeUnit.SECONDS.toNanos(
                 clock.wallTime().seconds() - state.ctime().seconds() - 1);
         long untilQuiet = quiet - Math.max(age, now - watch.stableNanos);
@@ -121,9 +132,9 @@ final class Settling {
     }
 
     /**
-     * A file has changed while it was copied, or before its record was set.
+     * Notes that a file has changed while it was being copied, or before its record was set.
      *
-     * @param copied whether it has got an interim copy: then its wait begins anew
+     * @param copied whether the file has got an interim copy; if so, its wait starts again
      */
     void changed(long ino, boolean copied) {
         long now = clock.nanoTime();

@@ -12,8 +12,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * The range of the change index with failed files for which {@link PendingFiles} had no room. It is read again each
- * hour, a batch at a time between the new changes: so no number of failed files stops the others. One thread.
+ * The range of the index of changes that has failed files for which {@link PendingFiles} had no room. The range is read
+ * again each hour, a batch at a time between the new changes, so that failed files never block the others. Not
+ * thread-safe.
  */
 final class SkippedFiles {
     private static final long RESCAN_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -23,7 +24,7 @@ final class SkippedFiles {
     private StorePosition.@Nullable Skipped range;
     private @Nullable ChangeIndex rescan;
 
-    /** Since the rescan began. */
+    /** The number of files that were skipped since the current rescan began. */
     private long skippedAgain;
 
     private long nextNanos;
@@ -39,7 +40,10 @@ final class SkippedFiles {
         return range;
     }
 
-    /** A file whose change is between two seqs, or in the range already. */
+    /**
+     * Adds a skipped file, and widens the range to the given seqs. The file's change lies between them, or is in the
+     * range already.
+     */
     void add(long firstSeq, long lastSeq) {
         StorePosition.Skipped before = range;
         if (before == null) {
@@ -58,7 +62,10 @@ final class SkippedFiles {
         return range != null && clock.nanoTime() - nextNanos >= 0;
     }
 
-    /** The next files of a rescan that is due; none at its end, after which {@link #endRescan} has to be called. */
+    /**
+     * Returns the next batch of files of a rescan that is due. At the end it returns none, and the caller must then
+     * call {@link #endRescan}.
+     */
     List<Long> next() throws FsException {
         StorePosition.Skipped within = Objects.requireNonNull(range);
         if (rescan == null) {
@@ -71,7 +78,7 @@ final class SkippedFiles {
                 .toList();
     }
 
-    /** All files that {@link #next} gave have their results. */
+    /** Ends a rescan. All files that {@link #next} has returned must have their results by now. */
     void endRescan() {
         StorePosition.Skipped before = Objects.requireNonNull(range);
         range = skippedAgain == 0 ? null : new StorePosition.Skipped(before.firstSeq(), before.lastSeq(), skippedAgain);

@@ -9,17 +9,17 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Copies files into one store. It may gather them for a pack or a batch, so a file is confirmed some time after it was
- * added, and not in the order of adding. The thread of the {@link Archiver} calls it, unless a method says otherwise.
+ * Copies files into one store. A writer may gather files for a pack or a batch, so it confirms a file some time after
+ * it was added, and in any order. Only the thread of the {@link Archiver} calls it, unless a method says otherwise.
  */
 public interface StoreWriter extends AutoCloseable {
     /**
-     * A file that is due.
+     * A file that has to be copied.
      *
-     * @param state as it was when that was decided
-     * @param unchanged false: it is copied even if it changes meanwhile
-     * @param given whether its user has given a sum
-     * @param elsewhere whether it is offline, and another store has its present contents
+     * @param state the file's state when the copy was planned
+     * @param unchanged if false, the file is copied even if it changes meanwhile
+     * @param given whether the user has given a sum for the file
+     * @param elsewhere whether the file is offline, and another store has its present contents
      */
     record Item(long ino, VolumeFile.State state, boolean unchanged, boolean given, boolean elsewhere) {
         /** Returns the item of a file as it is now. */
@@ -31,7 +31,7 @@ public interface StoreWriter extends AutoCloseable {
             return file.state().offline() > 0 && stores.all().stream().anyMatch(other -> file.current(other) != null);
         }
 
-        /** Returns its size without holes. */
+        /** Returns the file's size without holes. */
         public long bytes() {
             return bytes(state);
         }
@@ -40,13 +40,13 @@ public interface StoreWriter extends AutoCloseable {
             return Settling.copiedBytes(state.size(), state.online() + state.offline());
         }
 
-        /** Whether its holes are small enough for a plain sum. */
+        /** Whether the file's holes are small enough that the plain SHA-256 of its contents is computed. */
         public boolean isSummed() {
             return ContentsSum.isAffordable(state.size(), state.size() - bytes(), given);
         }
     }
 
-    /** A file, and what became of it. */
+    /** A file, and the result of trying to archive it. */
     record Done(long ino, Result result) {}
 
     /** Makes the writer of a store. */
@@ -57,43 +57,43 @@ public interface StoreWriter extends AutoCloseable {
 
     void add(List<Item> files) throws FsException, IOException;
 
-    /** Whether other hosts would have more to do if it got more files before {@link #confirmed} is called. */
+    /** Whether the writer could keep other hosts busy if it got more files before {@link #confirmed} is called. */
     default boolean wantsMore() {
         return false;
     }
 
-    /** Whether files have come back from other hosts, for which {@link #confirmed} has to be called. Any thread. */
+    /** Whether other hosts have returned files, so that {@link #confirmed} should be called. Thread-safe. */
     default boolean isDue() {
         return false;
     }
 
-    /** Learns that some of its files have changed since they were added. */
+    /** Notifies the writer that some of its files have changed since they were added. */
     default void changed(List<Long> inos) throws FsException {}
 
     /** Whether a file was added and its last result was not taken yet. */
     boolean contains(long ino);
 
     /**
-     * Returns the next results; none if there are none for now. It waits for copies that end soon, but not for large
+     * Returns the next results; empty if there are none for now. It waits for copies that end soon, but not for large
      * files, nor for a pack or a batch to fill.
      */
     List<Done> confirmed() throws FsException, IOException, InterruptedException;
 
-    /** Lets the files that were gathered be confirmed now, where that is cheap. */
+    /** Completes the files that were gathered so far, if that is cheap, so that they can be confirmed now. */
     void flush() throws IOException;
 
     /**
-     * Lets no file wait for others, and waits a moment for results.
+     * Completes the gathered files without waiting for more, and waits a moment for results.
      *
-     * @return false if it has no files left
-     * @throws IOException if none can come without an administrator
+     * @return false if the writer has no files left
+     * @throws IOException if no result can come without an administrator's help
      */
     boolean await() throws FsException, IOException, InterruptedException;
 
     /** Is called when files have got their records. */
     default void recorded() throws FsException {}
 
-    /** Gives up what is only in memory and can be done again cheaply. The writer can be used again. */
+    /** Discards the work that is only in memory and is cheap to repeat. The writer can be used again afterwards. */
     @Override
     void close() throws IOException;
 }

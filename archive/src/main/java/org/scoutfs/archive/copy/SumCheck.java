@@ -17,8 +17,8 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /**
- * What the {@link GivenSum} of a file, as it was just read, means for a copy. On a volume of format version 1 no file
- * has one.
+ * Compares the {@link GivenSum} of a file, as it was just read, with the sum of a copy. On a volume of format version
+ * 1, no file has a given sum.
  */
 final class SumCheck {
     private static final SumCheck NONE = new SumCheck(null);
@@ -31,7 +31,11 @@ final class SumCheck {
         this.given = file == null ? "" : GivenSum.of(file.attribute(FileFacts.GIVEN_SUM));
     }
 
-    /** @param file null on a volume of format version 1 */
+    /**
+     * Returns the check for a file.
+     *
+     * @param file the file's facts; null on a volume of format version 1
+     */
     static SumCheck of(@Nullable FileFacts file) {
         return file == null ? NONE : new SumCheck(file);
     }
@@ -40,7 +44,9 @@ final class SumCheck {
         return of(volume, List.of(ino), VolumeIndexes.Failed.THROW).getOrDefault(ino, NONE);
     }
 
-    /** Files that fail or have no name are left out. */
+    /**
+     * Returns the checks for several files, by inode number. Files that cannot be read or have no name are left out.
+     */
     static Map<Long, SumCheck> of(Volume volume, List<Long> inos) throws FsException {
         return of(volume, inos, (_, _) -> {});
     }
@@ -57,7 +63,7 @@ final class SumCheck {
         return checks;
     }
 
-    /** Whether there is a sum to compare with. */
+    /** Whether the user has given a valid sum to compare with. */
     boolean isGiven() {
         return GivenSum.isSum(given);
     }
@@ -66,7 +72,7 @@ final class SumCheck {
         return file != null && file.attribute(GivenSum.WRONG_MARK) != null;
     }
 
-    /** Whether a copy from the volume gets a sum. */
+    /** Whether a sum is computed when the file is copied from the volume. It is not if the holes are too large. */
     boolean isSummed(VolumeFile.State state) {
         return ContentsSum.isAffordable(state.size(), holeBytes(state), isGiven());
     }
@@ -75,7 +81,10 @@ final class SumCheck {
         return state.size() - Settling.copiedBytes(state.size(), state.online() + state.offline());
     }
 
-    /** A new record with its sums. One that could not be computed is taken from another store. */
+    /**
+     * Returns a new record with its sums added. If the sum could not be computed, it is taken from the record of
+     * another store.
+     */
     ArchiveRecord complete(ArchiveRecord record, String sha256) {
         if (file == null) {
             return record.withSums(sha256, "");
@@ -92,8 +101,8 @@ final class SumCheck {
     }
 
     /**
-     * Whether a copy may become the record. A released file has counted as archived before: each store gets its record,
-     * and verification reports the sum.
+     * Whether the given sum allows a copy to become the file's record. A released file is always accepted, because it
+     * has counted as archived before: each store gets its record, and verification reports a wrong sum.
      */
     boolean accepts(ArchiveRecord copy) {
         return file == null
@@ -104,7 +113,10 @@ final class SumCheck {
                         && !ArchiveRecord.copies(file).isEmpty();
     }
 
-    /** The interim copy of the present version if another copy would be refused just as that was; else null. */
+    /**
+     * Returns the interim copy of the present data version if a new copy would be refused for the same wrong sum; else
+     * null.
+     */
     @Nullable
     ArchiveRecord refusedBefore(ArchiveStore store, VolumeFile.State state) {
         ArchiveRecord interim = file == null
@@ -115,7 +127,7 @@ final class SumCheck {
                 : null;
     }
 
-    /** Whether a copy was made without a sum, and now would get one. */
+    /** Whether a copy has no sum, although a copy made now would get one. */
     boolean lacksSum(ArchiveRecord copy, VolumeFile.State state) {
         return copy.sha256().isEmpty() && isSummed(state);
     }
@@ -124,7 +136,11 @@ final class SumCheck {
         return GivenSum.whyNot(given, copy.sha256());
     }
 
-    /** @param sha256 of the contents; null removes the mark */
+    /**
+     * Sets or removes the mark that says that the file's given sum is wrong.
+     *
+     * @param sha256 the real sum of the contents; null removes the mark
+     */
     void mark(Volume volume, @Nullable String sha256) throws FsException {
         if (file != null && !Objects.equals(file.attribute(GivenSum.WRONG_MARK), sha256)) {
             Objects.requireNonNull(volume.indexes())

@@ -18,16 +18,21 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.OfflineVersion;
 
 /**
- * Which copies a file has, and which it needs. It is computed from the facts of the file alone, and asks no store.
+ * Which copies a file has, and which it needs. The status is computed from the facts of the file alone, without asking
+ * any store.
  *
- * <p>A copy counts only if it is of the present contents, its store is not lost, retired or left out, and it is not
- * known to be damaged.
+ * <p>A copy counts only if it has the present contents, its store is not lost, retired or omitted, and it is not known
+ * to be damaged.
  *
- * @param wanted the ids of the stores that the rule of the file asks for a copy in
+ * @param wanted the ids of the stores in which the file's rule requires a copy
  * @param unusable the ids of the stores whose copies do not count
  */
 public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long> unusable) {
-    /** @param all the stores that get a copy unless the rule names some */
+    /**
+     * Returns the status of a file with a known rule.
+     *
+     * @param all the ids of the stores that get a copy unless the rule names its own
+     */
     public static FileStatus of(RuledFile file, Set<Long> all, Set<Long> unusable) {
         return new FileStatus(
                 file.facts(),
@@ -36,7 +41,10 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
                 unusable);
     }
 
-    /** Returns the status as far as a user can know it: that is without the rule and the stores that it asks for. */
+    /**
+     * Returns the status as far as an ordinary user can know it: without the rule, and without the stores that the rule
+     * requires.
+     */
     public static FileStatus seenByUser(FileFacts facts) {
         return new FileStatus(facts, Rule.UNKNOWN, Set.of(), ArchiveSettings.unusable(facts));
     }
@@ -49,12 +57,18 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
         return VolumeFile.State.of(facts);
     }
 
-    /** Whether there is anything to copy: the catalog alone keeps empty files and all that is no regular file. */
+    /**
+     * Whether the file has contents to copy. Empty files and all that are not regular files are kept only in the
+     * catalog.
+     */
     public boolean hasContents() {
         return facts.stat().isRegular() && facts.stat().size() > 0;
     }
 
-    /** Returns the record of one store if it is of the present contents, whether or not that copy counts. */
+    /**
+     * Returns the file's record for one store if it is of the present contents, whether or not that copy counts; else
+     * null.
+     */
     public @Nullable ArchiveRecord current(ArchiveStore store) {
         ArchiveRecord record = ArchiveRecord.of(facts, store);
         return record != null && record.covers(state()) ? record : null;
@@ -71,7 +85,7 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
     }
 
     private boolean counts(ArchiveRecord record) {
-        // A released file is only in its copies, so they count even without the given sum.
+        // The copies of a released file count even if they lack the given sum, because they are all that is left.
         return !unusable.contains(record.store())
                 && !isDamaged(record)
                 && (facts.stat().offlineBlocks() > 0 || !hasOtherSum(record));
@@ -96,7 +110,9 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
         return lacking;
     }
 
-    /** Whether the rule asks for copies, and each of its stores has a record of the present contents. */
+    /**
+     * Whether the file's rule requires at least one copy, and each required store has a record of the present contents.
+     */
     public boolean isInAllStores() {
         return !wanted.isEmpty() && lacking().isEmpty();
     }

@@ -26,7 +26,7 @@ import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
 
-/** Reads the status of many files at once, on a volume of any format. All threads. */
+/** Reads the {@link FileStatus} of many files at once, on a volume of any format version. Thread-safe. */
 public final class FileStatuses {
     private final Volume volume;
     private final StoreSet stores;
@@ -45,7 +45,10 @@ public final class FileStatuses {
         this.unusable = stores.unusable();
     }
 
-    /** Returns null on a volume of format version 1, which has neither rules nor indexes of marks. */
+    /**
+     * Returns the volume's rule book; null on a volume of format version 1, which has neither rules nor indexes of
+     * marks.
+     */
     public @Nullable RuleBook book() throws FsException {
         if (!bookKnown) {
             book = RuleBook.of(volume, stores.settings().ids(KnownStore.State::isEnded), log);
@@ -54,13 +57,18 @@ public final class FileStatuses {
         return book;
     }
 
-    /** As {@link Volume#indexes}, which does not change while the volume is mounted. */
+    /**
+     * Returns the volume's indexes; null if it has none. The result of {@link Volume#indexes} does not change while the
+     * volume is mounted.
+     */
     public @Nullable VolumeIndexes indexes() throws FsException {
         RuleBook rules = book();
         return rules == null ? null : rules.indexes();
     }
 
-    /** Returns them in the order of the list. Inodes that have no name or cannot be read are left out. */
+    /**
+     * Returns the statuses of files, in the order of the list. Inodes that have no name or cannot be read are left out.
+     */
     public List<FileStatus> read(List<Long> inos) throws FsException {
         RuleBook rules = book();
         List<RuledFile> files = inos.isEmpty()
@@ -73,13 +81,13 @@ public final class FileStatuses {
         return files.stream().map(file -> FileStatus.of(file, wanted, unusable)).toList();
     }
 
-    /** Returns null if the inode has no name or cannot be read. */
+    /** Returns the status of one file; null if the inode has no name or cannot be read. */
     public @Nullable FileStatus read(long ino) throws FsException {
         List<FileStatus> found = read(List.of(ino));
         return found.isEmpty() ? null : found.getFirst();
     }
 
-    /** Reads facts without rules and names. Inodes without a name are left out. */
+    /** Reads the facts of files, without their rules and names. Inodes that have no name are left out. */
     public List<FileFacts> facts(List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
         VolumeIndexes indexes = indexes();
         if (indexes != null) {
@@ -101,7 +109,10 @@ public final class FileStatuses {
         return all;
     }
 
-    /** Gathers with a call for each attribute what a volume of format version 2 gives with one. */
+    /**
+     * Builds the facts of a file on a volume of format version 1, with one call for each attribute. Format version 2
+     * returns them with a single call.
+     */
     private FileFacts facts(long ino, VolumeFile file) throws FsException {
         VolumeFile.State state = file.state();
         Set<String> names = new TreeSet<>(Set.of(ArchiveStore.RECORD, FileFacts.GIVEN_SUM, OfflineVersion.NAME));

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /**
- * The files of a {@link SharedQueue} that wait, and those that have come back. Files wait in lines, which take turns at
- * the movers. All threads.
+ * The files of a {@link SharedQueue} that wait, that are with movers, and that have come back. Files wait in numbered
+ * lines, and the lines take turns in giving batches to movers. Thread-safe.
  */
 final class Backlog<T> {
     private final HostClock clock;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** The files that a mover may get. The line whose turn it is comes first. */
+    /** The waiting files that a mover may get, by line. The line whose turn it is comes first. */
     private final SequencedMap<Integer, Deque<Item<T>>> movable = new LinkedHashMap<>();
 
     private final Map<Integer, Deque<Item<T>>> kept = new HashMap<>();
@@ -36,7 +36,11 @@ final class Backlog<T> {
     private long movableWeight;
     private int movableFiles;
 
-    /** @param weight its bytes, and something for the work of any file */
+    /**
+     * A file in the backlog.
+     *
+     * @param weight the file's bytes, plus a fixed amount for the work that any file causes
+     */
     record Item<T>(T file, int line, long weight) {}
 
     /** The files of one batch. */
@@ -87,12 +91,15 @@ final class Backlog<T> {
         return locked(() -> !kept.containsKey(line) && !movable.containsKey(line));
     }
 
-    /** Whether no file waits, is with a mover, or has come back. */
+    /** Whether the backlog is empty: no file waits, is with a mover, or has come back. */
     boolean isIdle() {
         return locked(() -> kept.isEmpty() && movable.isEmpty() && away.isEmpty() && returned.isEmpty());
     }
 
-    /** Takes files for this host, first those that no mover may get. It ends with the file that reaches the weight. */
+    /**
+     * Takes files of a line for this host, first those that no mover may get. It stops after the file with which their
+     * total reaches {@code weight}.
+     */
     List<T> take(int line, int maxFiles, long weight) {
         return locked(() -> {
             List<Item<T>> items = new ArrayList<>();
@@ -102,7 +109,7 @@ final class Backlog<T> {
         });
     }
 
-    /** Takes files for a mover; null if there are none. */
+    /** Takes a batch of files for a mover, from the line whose turn it is; null if there are none. */
     @Nullable
     Share<T> share(long weight) {
         lock.lock();
@@ -121,7 +128,7 @@ final class Backlog<T> {
         }
     }
 
-    /** Returns a file that waits and that a mover may get, and leaves it there. */
+    /** Returns any waiting file that a mover may get, without removing it. */
     Optional<T> peek() {
         return locked(() -> movable.values().stream().findFirst().map(line -> line.getLast().file));
     }
@@ -132,7 +139,7 @@ final class Backlog<T> {
         movableFiles -= into.size() - before;
     }
 
-    /** Returns the weight of what it has removed. */
+    /** Moves files of a line into a list, up to the limits. Returns their total weight. */
     private long remove(Map<Integer, Deque<Item<T>>> lines, int line, int maxFiles, long weight, List<Item<T>> into) {
         Deque<Item<T>> items = lines.getOrDefault(line, new ArrayDeque<>(0));
         long removed = 0;
@@ -146,12 +153,16 @@ final class Backlog<T> {
         return removed;
     }
 
-    /** Whether the files of a batch are still wanted. */
+    /** Whether a batch is still with a mover, and its files were not cleared meanwhile. */
     boolean isAway(Share<T> share) {
         return locked(() -> away.contains(share));
     }
 
-    /** @param done the positions of the files that the mover has done */
+    /**
+     * Takes the files of a batch back from a mover.
+     *
+     * @param done the positions in the batch of the files that the mover has done
+     */
     void giveBack(Share<T> share, BitSet done) {
         lock.lock();
         try {
@@ -183,7 +194,7 @@ final class Backlog<T> {
         });
     }
 
-    /** Waits at most so long until a file comes back, if any is with a mover. */
+    /** Waits up to {@code nanos} for a file to come back. Returns at once if no mover has any. */
     void awaitReturned(long nanos) throws InterruptedException {
         lock.lock();
         try {
@@ -195,7 +206,7 @@ final class Backlog<T> {
         }
     }
 
-    /** Forgets the files of a line, also those that are with movers. */
+    /** Drops all files of a line, including those that are with movers. */
     void clear(int line) {
         lock.lock();
         try {

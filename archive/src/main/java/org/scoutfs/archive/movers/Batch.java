@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Files that one mover is given for one job. A batch without files asks whether the mover takes that job. */
+/** The files that one mover is given for one job. An empty batch only asks whether the mover accepts that job. */
 public record Batch(Job job, List<Entry> files) {
-    /** So many entries fit into an attribute, whatever their numbers are. */
+    /**
+     * The maximum number of files in a batch. This many entries always fit into an attribute, however large their
+     * numbers are.
+     */
     static final int MAX_FILES = 2048;
 
     private static final int RADIX = Character.MAX_RADIX;
@@ -18,7 +21,8 @@ public record Batch(Job job, List<Entry> files) {
     /**
      * A file of a batch.
      *
-     * @param tag the mover leaves the file out if it finds another one; the job says what it is
+     * @param tag a value that the job defines, such as the data version; the mover skips the file if it finds a
+     *     different value
      */
     public record Entry(long ino, long tag) {}
 
@@ -41,7 +45,7 @@ public record Batch(Job job, List<Entry> files) {
         return text.toString();
     }
 
-    /** Returns null if this release cannot read the text. */
+    /** Parses the text of a batch. Returns null if this version of ScoutFS cannot read it. */
     static @Nullable Batch parse(String text) {
         String[] words = text.split(" ", -1);
         try {

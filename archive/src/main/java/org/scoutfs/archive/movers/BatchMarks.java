@@ -16,22 +16,22 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;
 
 /**
- * The marks of one batch (docs/dev/archive-store.md#movers). They are on one of its files, because each change of the
- * root directory would hold up the paths of all hosts.
+ * The marks of one batch (docs/dev/archive-store.md#movers). They are on one of the batch's files, because each change
+ * of the root directory would delay path lookups on all hosts.
  *
- * @param entry its numbers are those of the mover and of the batch
+ * @param entry the batch's index mark, whose two numbers identify the mover and the batch
  */
 record BatchMarks(long ino, IndexMark entry) {
     private static final int MAX_LISTED = 1024;
 
-    /** Returns the batches of one mover, as far as the index has them. */
+    /** Returns the batches of one mover that the index already shows. */
     static List<BatchMarks> of(VolumeIndexes indexes, long mover) throws FsException {
         return from(indexes, mover).stream()
                 .filter(batch -> batch.mover() == mover)
                 .toList();
     }
 
-    /** Returns batches of the movers from some number on. */
+    /** Returns the first batches in the index whose mover has the given number or a higher one. */
     static List<BatchMarks> from(VolumeIndexes indexes, long mover) throws FsException {
         return indexes.marked(Marked.first(IndexMark.Kind.BATCH, mover), MAX_LISTED).stream()
                 .map(found -> new BatchMarks(found.ino(), found.mark()))
@@ -50,12 +50,18 @@ record BatchMarks(long ino, IndexMark entry) {
         return Marks.PLAIN + "reply." + Long.toUnsignedString(entry.minor());
     }
 
-    /** The entry of the index comes first, so that whatever a crash leaves can be found. */
+    /**
+     * Returns the changes that give a batch to a mover. The index entry comes first, so that any marks left by a crash
+     * can be found.
+     */
     List<AttributeChange> order(Batch batch) {
         return List.of(AttributeChange.add(ino, entry), new AttributeChange(ino, orderName(), batch.text()));
     }
 
-    /** The giver may have removed the entry a moment ago, and a reply without it would never be found. */
+    /**
+     * Returns the changes that write a reply. They set the index entry again, because the giver may just have removed
+     * it, and a reply without it would never be found.
+     */
     List<AttributeChange> reply(Reply reply) {
         return List.of(AttributeChange.add(ino, entry), new AttributeChange(ino, replyName(), reply.text()));
     }
@@ -67,7 +73,7 @@ record BatchMarks(long ino, IndexMark entry) {
                 AttributeChange.remove(ino, entry));
     }
 
-    /** Whether the batch was neither ended nor taken back. */
+    /** Whether the file still has the batch's order, so that the batch was neither ended nor taken back. */
     boolean isOrderedIn(@Nullable FileFacts file) {
         return file != null && file.attribute(orderName()) != null;
     }
@@ -78,7 +84,9 @@ record BatchMarks(long ino, IndexMark entry) {
         return text == null ? null : Reply.parse(text);
     }
 
-    /** Returns the text of the batch, of which facts have only the beginning; null if it is gone. */
+    /**
+     * Reads the full text of the batch, of which a file's facts have only the beginning. Returns null if it is gone.
+     */
     @Nullable
     String readOrder(Volume volume) throws FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
@@ -91,7 +99,7 @@ record BatchMarks(long ino, IndexMark entry) {
         }
     }
 
-    /** Returns the facts of the files that have the marks of some batches, by inode number. */
+    /** Returns the facts of the files that carry the marks of the given batches, by inode number. */
     static Map<Long, FileFacts> facts(VolumeIndexes indexes, Collection<BatchMarks> batches) throws FsException {
         Map<Long, FileFacts> files = new HashMap<>();
         List<Long> inos = batches.stream().map(BatchMarks::ino).distinct().toList();

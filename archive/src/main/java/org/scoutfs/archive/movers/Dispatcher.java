@@ -21,26 +21,34 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * Gives batches of a {@link Backlog} to movers, reads their replies, and takes batches back from those that are dead or
- * slow. It has a thread while files wait or are with movers.
+ * Gives batches of a {@link Backlog} to movers, reads their replies, and takes batches back from dead or slow movers.
+ * It runs a thread while files wait or are with movers.
  */
 final class Dispatcher<T> {
-    /** A mover has so many batches of a job, so that it works on while one is replaced. */
+    /**
+     * The number of batches of one job that a mover has at a time, so that it stays busy while one is being replaced.
+     */
     static final int BATCHES = 2;
 
-    /** The largest batch has so many times the bytes of the smallest. */
+    /** The size of the largest batch, as a multiple of the smallest. */
     private static final int MAX_FACTOR = 128;
 
-    /** Files that this host gets to within this time are not worth the marks. */
+    /**
+     * The delay before the first batch is given out. Sharing is not worth its marks for files that this host reaches
+     * within this time.
+     */
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long ROSTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The thread waits so long for more files. */
+    /** How long the idle thread waits for more files before it ends. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A mover loses its batches if in this time it has moved no more than a quarter of what the fastest host has. */
+    /**
+     * The period over which a mover's speed is measured. A mover loses its batches if it moves no more than a quarter
+     * of what the fastest host moves.
+     */
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int SLOW_FACTOR = 4;
@@ -62,7 +70,7 @@ final class Dispatcher<T> {
     private Progress own;
     private double bestRate;
 
-    /** How many bytes a host had moved at some time. */
+    /** The number of bytes that a host had moved at one moment. */
     private record Progress(long nanos, long bytes) {
         double rateSince(Progress before) {
             return (double) (bytes - before.bytes) / Math.max(1, nanos - before.nanos);
@@ -74,7 +82,7 @@ final class Dispatcher<T> {
         final MoverState mover;
         final BatchMarks marks;
 
-        /** Null for a batch without files. */
+        /** The files of the batch. Null for an empty batch, which only asks whether the mover is alive. */
         final Backlog.@Nullable Share<T> share;
 
         Progress judged = new Progress(clock.nanoTime(), 0);
@@ -86,7 +94,11 @@ final class Dispatcher<T> {
         }
     }
 
-    /** @param batchBytes of the smallest batch */
+    /**
+     * Creates a dispatcher.
+     *
+     * @param batchBytes the size of the smallest batch
+     */
     Dispatcher(ArchiveContext context, Job job, SharedQueue.Items<T> items, Backlog<T> backlog, long batchBytes) {
         this.context = context;
         this.clock = context.clock();
@@ -98,24 +110,28 @@ final class Dispatcher<T> {
         this.own = new Progress(clock.nanoTime(), 0);
     }
 
-    /** Returns how many movers may take batches now. Any thread. */
+    /** Returns how many movers may take batches now. Thread-safe. */
     int movers() {
         return available;
     }
 
-    /** Batches shrink with the backlog, so that all hosts end together. Any thread. */
+    /**
+     * Returns the weight of the next batch. Batches shrink with the backlog, so that all hosts finish together.
+     * Thread-safe.
+     */
     long batchWeight() {
         return Math.clamp(
                 backlog.movableWeight() / (2L * BATCHES * (1 + available)), batchBytes, MAX_FACTOR * batchBytes);
     }
 
-    /** Whether batches are smaller than they may be. Any thread. */
+    /** Whether batches are below their maximum size, so that a larger backlog would make them larger. Thread-safe. */
     boolean wouldGiveMore() {
         return batchWeight() < MAX_FACTOR * batchBytes;
     }
 
     /**
-     * Starts the thread if there are movers, unless it runs. A volume of format version 1 has no movers. Any thread.
+     * Starts the dispatcher's thread if there are movers and it is not running yet. A volume of format version 1 has no
+     * movers. Thread-safe.
      */
     void start() throws FsException {
         VolumeIndexes indexes = running.get() ? null : context.volume().indexes();
@@ -151,10 +167,12 @@ final class Dispatcher<T> {
             endAll();
             write(indexes);
         } catch (FsException e) {
-            // The job meets the same failure if it concerns more than the marks. The movers remove what is left.
+            // If the failure affects more than the marks, the job hits it too. The movers remove any marks that are
+            // left.
             movers.values().forEach(MoverState::rest);
             if (!given.isEmpty() && !context.isStopped() && context.volume().isAlive()) {
-                context.log().info("this host takes its batches back from the other hosts: " + Failures.line(e));
+                context.log()
+                        .info("cannot share work with other hosts, so this host does it itself: " + Failures.line(e));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -192,7 +210,7 @@ final class Dispatcher<T> {
         if (calls) {
             indexes.change(
                     List.of(Roster.call(context.stores().host().random().nextLong())), VolumeIndexes.Failed.THROW);
-            // The other hosts need the root, and would have to wait for this commit.
+            // Commit now, because the other hosts need the root directory and would have to wait for that.
             context.volume().sync();
         }
     }
@@ -209,7 +227,10 @@ final class Dispatcher<T> {
                 movers.values().stream().filter(mover -> !mover.isResting()).count();
     }
 
-    /** A batch whose marks the volume refuses is missed at the next turn, and so comes back. */
+    /**
+     * Writes and commits the pending changes of marks. If the volume refuses the marks of a batch, the next poll finds
+     * them missing and takes the batch back.
+     */
     private void write(VolumeIndexes indexes) throws FsException {
         if (!changes.isEmpty()) {
             indexes.change(changes, (_, _) -> {});
@@ -228,7 +249,8 @@ final class Dispatcher<T> {
         Reply reply = batch.marks.replyIn(file);
         if (reply instanceof Reply.Done(BitSet done)) {
             mover.hasEnded(!done.isEmpty());
-            // A mover that fails quickly would take the whole backlog, and leave it to this host alone.
+            // Pause a mover that did no file. By failing fast it would take the whole backlog, and leave it all to this
+            // host.
             if (batch.share != null && done.isEmpty()) {
                 mover.rest();
             }
@@ -243,7 +265,11 @@ final class Dispatcher<T> {
         }
     }
 
-    /** @param movedBytes -1 if the mover has not replied at all */
+    /**
+     * Measures the speed of a batch's mover, and takes the batch back if it is too slow.
+     *
+     * @param movedBytes the bytes that the mover has reported; -1 if it has not replied at all
+     */
     private void judge(Given batch, long movedBytes) {
         Progress now = new Progress(clock.nanoTime(), movedBytes);
         double rate = now.rateSince(batch.judged);
@@ -259,7 +285,7 @@ final class Dispatcher<T> {
                             + ", so this host takes over " + Counted.of(batch.share.items.size(), "file") + " from it");
         }
         if (movedBytes < 0) {
-            // If it is alive, it adds itself again.
+            // Remove the silent mover from the roster. If it is alive, it adds itself again.
             changes.add(Roster.entry(batch.mover.number, null));
         }
         batch.mover.rest();
@@ -275,7 +301,10 @@ final class Dispatcher<T> {
         }
     }
 
-    /** Gives a mover its next batch, and returns whether it has. No file waits for a mover that may be dead. */
+    /**
+     * Gives a mover its next batch, and returns whether it did. A mover that may be dead gets only an empty batch, so
+     * that no file waits for it.
+     */
     private boolean give(MoverState mover) throws FsException {
         long has = given.stream().filter(batch -> batch.mover == mover).count();
         if (mover.isResting() || has >= (mover.isAlive() ? BATCHES : 1)) {

@@ -5,7 +5,7 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
- * What is to be done with the files of a batch.
+ * The work that is to be done with the files of a batch.
  *
  * @param store the id of the store; 0 for work that may use all stores
  */
@@ -15,13 +15,13 @@ public record Job(Kind kind, long store) {
 
     /** The kinds of jobs. */
     public enum Kind {
-        /** The files get copies in the store, and their records. */
+        /** Copies the files into the store, and sets their records. */
         COPY,
-        /** The files are staged for the requests of users. */
+        /** Stages files that users have requested. */
         STAGE,
-        /** The copies in the store are read. */
+        /** Reads the files' copies in the store to verify them. */
         VERIFY,
-        /** The copies are checked, and the files are released. */
+        /** Checks the files' copies, and releases the files. */
         RELEASE
     }
 
@@ -33,12 +33,15 @@ public record Job(Kind kind, long store) {
                         kind == Kind.COPY ? open.links().up() : open.links().down());
     }
 
-    /** Returns how many bytes this process has moved over these links. */
+    /** Returns how many bytes this process has moved over the links of this job. */
     long movedBytes(StoreSet stores) {
         return links(stores).mapToLong(StoreLink::movedBytes).sum();
     }
 
-    /** Whether a limit on bandwidth applies. It holds for one process, so one process has to move all. */
+    /**
+     * Whether a bandwidth limit applies to this job. The limit is per process, so such a job must not be shared with
+     * other processes.
+     */
     public boolean isLimited(StoreSet stores) {
         return links(stores).anyMatch(StoreLink::isLimited);
     }

@@ -22,21 +22,29 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * An agent's part as a mover: it finds the batches that other processes have given it, runs each on a thread of its
- * own, and replies. One thread calls it, unless a method says otherwise.
+ * Lets an agent work as a mover: it finds the batches that other processes have given to this agent, runs each on its
+ * own thread, and replies. Not thread-safe, unless a method says otherwise.
  */
 public final class Mover {
-    /** For so long after a call or the end of a batch, it makes the index show the next batch at once. */
+    /**
+     * For this long after a call or the end of a batch, the mover refreshes the index at each poll, so that it sees the
+     * next batch at once.
+     */
     static final long EAGER_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    /** The next batch mostly comes within this time. */
+    /**
+     * The time within which the next batch usually comes after a call or a finished batch. The mover polls faster
+     * meanwhile.
+     */
     private static final long NEXT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long NEXT_POLL_MS = 200;
     private static final long POLL_MS = 1000;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A reply that nobody has taken for so long is to a process that has died. */
+    /**
+     * A reply that nobody has taken for this long is removed, because the process that gave the batch must have died.
+     */
     private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final long SWEEP_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -54,20 +62,20 @@ public final class Mover {
     private long eventNanos;
     private long sweepNanos;
 
-    /** What an agent can do for others. */
+    /** The jobs that an agent can do for other processes. */
     public interface Jobs {
-        /** Whether it can do a job now. */
+        /** Whether the agent can do a job now. */
         boolean accepts(Job job);
 
         /**
-         * Does a batch. What it leaves undone is repeated and reported by the process that has given the batch.
+         * Runs a batch. The process that gave the batch retries and reports the files that are left undone.
          *
-         * @param context stops when the batch is taken back
+         * @param context its stop condition becomes true when the batch is taken back
          * @return the inode numbers of the files that are done
          */
         Set<Long> run(Batch batch, ArchiveContext context) throws FsException, IOException, InterruptedException;
 
-        /** Runs work on a new thread, and has {@link #isDue} checked afterwards. */
+        /** Runs work on a new thread. When the work ends, the caller's loop must check {@link #isDue}. */
         void start(Runnable work);
     }
 
@@ -87,7 +95,11 @@ public final class Mover {
         }
     }
 
-    /** @param name of this agent in the messages of others */
+    /**
+     * Creates the mover of an agent.
+     *
+     * @param name the name of this agent in the messages of other processes
+     */
     public Mover(ArchiveContext context, VolumeIndexes indexes, String name, Jobs jobs) {
         this.context = context;
         this.indexes = indexes;
@@ -99,7 +111,7 @@ public final class Mover {
         this.sweepNanos = clock.nanoTime() - SWEEP_NANOS;
     }
 
-    /** Whether a batch has ended since the last turn. Any thread. */
+    /** Whether a batch has ended since the last call of {@link #turn}. Thread-safe. */
     public boolean isDue() {
         return anyEnded.get();
     }
@@ -108,7 +120,7 @@ public final class Mover {
         return clock.nanoTime() - nanos;
     }
 
-    /** Replies, takes up new batches, and returns the milliseconds until the next turn. */
+    /** Starts new batches and writes the replies that are due. Returns the milliseconds until the next call. */
     public long turn() throws FsException {
         anyEnded.set(false);
         Roster roster = Roster.read(indexes);
@@ -143,7 +155,11 @@ public final class Mover {
         }
     }
 
-    /** @param old whether the batch was given to an earlier agent on this mount, perhaps long ago */
+    /**
+     * Starts or refuses a newly found batch.
+     *
+     * @param old whether the batch was given to an earlier agent on this mount, perhaps long ago; it is then refused
+     */
     private void take(BatchMarks marks, boolean old) throws FsException {
         String text = marks.readOrder(context.volume());
         Batch batch = text == null ? null : Batch.parse(text);
@@ -174,8 +190,9 @@ public final class Mover {
             if (!context.isStopped()) {
                 String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
                 context.log()
-                        .problem("a batch of " + Counted.of(batch.files().size(), "file")
-                                + " goes back to the host that it came from: " + why);
+                        .problem("cannot finish a batch of "
+                                + Counted.of(batch.files().size(), "file")
+                                + " for another host, which will do the work itself: " + why);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -190,7 +207,7 @@ public final class Mover {
                 : own.result != null || since(own.repliedNanos) >= PROGRESS_NANOS;
     }
 
-    /** A batch is remembered until the index cannot show it any more. */
+    /** Writes the replies that are due. A finished batch is remembered until the index cannot show it any more. */
     private void reply() throws FsException {
         List<BatchMarks> due = taken.entrySet().stream()
                 .filter(batch -> isReplyDue(batch.getValue()))
@@ -228,7 +245,10 @@ public final class Mover {
         afterwards.forEach(Runnable::run);
     }
 
-    /** Removes the batches of movers that are gone. The process that has given them may be gone too. */
+    /**
+     * Removes the batches of movers that are no longer in the roster. The process that gave them may be gone too, and
+     * could not remove them.
+     */
     private void sweep(Roster roster) throws FsException {
         change(BatchMarks.from(indexes, 0).stream()
                 .filter(marks -> marks.mover() != number && !roster.movers().containsKey(marks.mover()))
@@ -236,7 +256,7 @@ public final class Mover {
                 .toList());
     }
 
-    /** Leaves the roster, so that others take their batches back at once. */
+    /** Removes this mover from the roster, so that other processes take their batches back at once. */
     public void leave() throws FsException {
         change(List.of(Roster.entry(number, null)));
     }

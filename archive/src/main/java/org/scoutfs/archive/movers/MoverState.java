@@ -3,12 +3,12 @@ package org.scoutfs.archive.movers;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.host.HostClock;
 
-/** What a {@link Dispatcher} knows of one mover. The thread of the dispatcher uses it. */
+/** What a {@link Dispatcher} knows of one mover. Only the dispatcher's thread uses it. */
 final class MoverState {
     private static final long FIRST_REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MAX_REST_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** A mover that has not replied for so long is asked again before it gets files. */
+    /** A mover that has not replied for this long must answer an empty batch before it gets files again. */
     private static final long ALIVE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     final long number;
@@ -33,12 +33,12 @@ final class MoverState {
         return clock.nanoTime() - nanos < 0;
     }
 
-    /** Whether it is known to take the job. */
+    /** Whether the mover has recently shown that it is alive and accepts the job. */
     boolean isAlive() {
         return isBefore(aliveUntilNanos);
     }
 
-    /** Whether it polls for batches without a call. */
+    /** Whether the mover is still polling eagerly for batches, so that it needs no call. */
     boolean expectsBatches() {
         return isBefore(expectsUntilNanos);
     }
@@ -51,14 +51,18 @@ final class MoverState {
         aliveUntilNanos = clock.nanoTime() + ALIVE_NANOS;
     }
 
-    /** @param anyFile whether it has done a file */
+    /**
+     * Notes that the mover has finished a batch.
+     *
+     * @param anyFile whether it has done at least one file
+     */
     void hasEnded(boolean anyFile) {
         works();
         expectsUntilNanos = clock.nanoTime() + Mover.EAGER_NANOS * 2 / 3;
         restNanos = anyFile ? FIRST_REST_NANOS : restNanos;
     }
 
-    /** It gets nothing for a time, which doubles until it does a file again. */
+    /** Gives the mover no batches for a while. The pause doubles each time, until the mover completes a file again. */
     void rest() {
         if (!isResting()) {
             aliveUntilNanos = clock.nanoTime();

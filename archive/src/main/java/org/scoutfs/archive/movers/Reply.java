@@ -3,11 +3,15 @@ package org.scoutfs.archive.movers;
 import java.util.BitSet;
 import java.util.HexFormat;
 
-/** What a mover has last reported of a batch. */
+/** The latest report of a mover on a batch. */
 sealed interface Reply {
     String text();
 
-    /** @param movedBytes by the mover's process for the job, since it began the batch */
+    /**
+     * The mover is still working on the batch.
+     *
+     * @param movedBytes the bytes that the mover's process has moved for the job since it began the batch
+     */
     record Working(long movedBytes) implements Reply {
         @Override
         public String text() {
@@ -15,7 +19,11 @@ sealed interface Reply {
         }
     }
 
-    /** @param files the positions in the batch of those that are done */
+    /**
+     * The mover has finished the batch.
+     *
+     * @param files the positions in the batch of the files that are done
+     */
     record Done(BitSet files) implements Reply {
         @Override
         public String text() {
@@ -23,7 +31,7 @@ sealed interface Reply {
         }
     }
 
-    /** The mover does not take the job now. */
+    /** The mover does not accept the job now. */
     record Refused() implements Reply {
         @Override
         public String text() {
@@ -31,7 +39,7 @@ sealed interface Reply {
         }
     }
 
-    /** A text that this release cannot read counts as a refusal. */
+    /** Parses a reply. A text that this version of ScoutFS cannot read counts as a refusal. */
     static Reply parse(String text) {
         String[] words = text.split(" ", 2);
         try {

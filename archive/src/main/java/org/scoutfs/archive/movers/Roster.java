@@ -14,11 +14,11 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Marks;
 
 /**
- * The marks of the root directory that name the movers. They change when an agent starts or ends, and when movers that
- * have been idle are called.
+ * The list of movers, which is kept in marks of the root directory. The marks change when an agent starts or ends, and
+ * when idle movers are called.
  *
- * @param movers their names for messages, by their numbers
- * @param call changes whenever a mover is given a batch that it does not expect
+ * @param movers the movers' names for messages, by their numbers
+ * @param call a value that changes whenever a mover is given a batch that it does not expect
  */
 record Roster(SortedMap<Long, String> movers, String call) {
     private static final String FAMILY = Marks.PLAIN + "mover.";
@@ -38,13 +38,18 @@ record Roster(SortedMap<Long, String> movers, String call) {
     }
 
     /**
-     * Returns the number of the mover on a mount. An agent that is started again finds the batches of the one before.
+     * Returns the number of the mover on a mount. It depends only on the mount, so a restarted agent finds the batches
+     * of its predecessor.
      */
     static long numberOf(Volume volume) {
         return Integer.toUnsignedLong(volume.ident().hashCode());
     }
 
-    /** @param name null removes the mover */
+    /**
+     * Returns the change that adds a mover to the roster, or removes it.
+     *
+     * @param name the mover's name; null removes the mover
+     */
     static AttributeChange entry(long mover, @Nullable String name) {
         return new AttributeChange(Volume.ROOT, FAMILY + HexFormat.of().toHexDigits((int) mover), name);
     }

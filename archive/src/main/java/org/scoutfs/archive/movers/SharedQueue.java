@@ -8,20 +8,22 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.error.FsException;
 
 /**
- * The files that wait for one job of this process. The process takes what it can work on now. If files are left for a
- * second or more, the agents of other hosts get batches of them. Each such file comes back once, done or not. All
- * threads.
+ * The queue of files for one job of this process. The process takes the files that it can work on now. If files wait
+ * for a second or more, the agents of other hosts get batches of them. Each such file comes back exactly once, done or
+ * not. Thread-safe.
  *
- * @param <T> what the job knows of a file
+ * @param <T> the job's description of a file
  */
 public final class SharedQueue<T> {
-    /** A queue asks for more files until it has so many. */
+    /** The queue asks for more files until this number of movable files wait. */
     private static final int MAX_FILES = 32_768;
 
-    /** A file without contents counts as this part of the smallest batch. */
+    /**
+     * The number of empty files that weigh as much as the smallest batch. It sets the fixed weight that each file adds.
+     */
     private static final int FILES_PER_BATCH = 1024;
 
-    /** The bytes of a file count up to this, so that no sum overflows. */
+    /** The maximum number of bytes that one file counts with, so that no sum overflows. */
     private static final long MAX_BYTES = 1L << 40;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -33,33 +35,33 @@ public final class SharedQueue<T> {
     private final Backlog<T> backlog;
     private final Dispatcher<T> dispatcher;
 
-    /** What the queue has to know of files. Any thread may call it. */
+    /** Describes the files of a job to the queue. Implementations must be thread-safe. */
     public interface Items<T> {
         Batch.Entry entry(T file);
 
-        /** Returns how many bytes the job moves for it. */
+        /** Returns how many bytes the job moves for a file. */
         long bytes(T file);
 
-        /** Whether another host may do the job for it. */
+        /** Whether another host may do the job for a file. */
         boolean isMovable(T file);
 
-        /** Is called before files of so many bytes go to a mover. They come back at once if it returns false. */
+        /** Is called before files with this total size go to a mover. If it returns false, they come back at once. */
         default boolean admit(long bytes) throws FsException {
             return true;
         }
 
-        /** Is called when files have come back. */
+        /** Is called when files have come back from a mover. */
         default void returned() {}
     }
 
     /**
-     * A file that a mover has had.
+     * A file that has come back from a mover.
      *
-     * @param done false: this process has to do the job, and report what is wrong
+     * @param done if false, this process has to do the job for the file, and report any failure
      */
     public record Returned<T>(T file, int line, boolean done) {}
 
-    /** What this process does with some files. */
+    /** The work that this process does with a list of files. */
     @FunctionalInterface
     public interface Work<T> {
         void run(List<T> files) throws FsException, IOException, InterruptedException;
@@ -78,13 +80,13 @@ public final class SharedQueue<T> {
         this.dispatcher = new Dispatcher<>(context, job, items, backlog, batchBytes);
     }
 
-    /** Adds a file to a line. Those of one line are taken in their order. */
+    /** Adds a file to a line. The files of one line are taken in the order in which they were added. */
     public void add(int line, T file) {
         backlog.add(item(line, file), items.isMovable(file));
     }
 
     /**
-     * Lets movers have some files if many wait. It is called after files were added, and now and then while they wait.
+     * Starts giving batches to movers if many files wait. Call it after adding files, and periodically while they wait.
      */
     public void share() throws FsException {
         if (backlog.movableWeight() > ownBytes() && !job.isLimited(context.stores())) {
@@ -92,7 +94,7 @@ public final class SharedQueue<T> {
         }
     }
 
-    /** Adds a file that no mover is to get. */
+    /** Adds a file that only this process may take, and no mover. */
     public void keep(int line, T file) {
         backlog.add(item(line, file), false);
     }
@@ -106,7 +108,9 @@ public final class SharedQueue<T> {
         return Dispatcher.BATCHES * batchBytes;
     }
 
-    /** Takes the next files of a line. While there are movers, it takes few, so that all hosts end together. */
+    /**
+     * Takes the next files of a line. While there are movers, it takes only a few, so that all hosts finish together.
+     */
     public List<T> take(int line, int maxFiles) {
         return backlog.take(line, maxFiles, hosts() > 1 ? ownBytes() : Long.MAX_VALUE);
     }
@@ -126,7 +130,7 @@ public final class SharedQueue<T> {
         return hosts() > 1 && backlog.movableFiles() < MAX_FILES && dispatcher.wouldGiveMore();
     }
 
-    /** Whether movers have files of it. */
+    /** Whether movers have files of this queue. */
     public boolean hasFilesAway() {
         return backlog.hasFilesAway();
     }
@@ -135,7 +139,7 @@ public final class SharedQueue<T> {
         return backlog.hasReturned();
     }
 
-    /** Takes the files that have come back. */
+    /** Removes and returns the files that have come back from movers. */
     public List<Returned<T>> returned() {
         return backlog.takeReturned();
     }
@@ -145,16 +149,17 @@ public final class SharedQueue<T> {
         backlog.awaitReturned(POLL_NANOS);
     }
 
-    /** Forgets the files of a line, and takes their batches back. */
+    /** Drops the files of a line, and takes their batches back from the movers. */
     public void clear(int line) {
         backlog.clear(line);
     }
 
     /**
-     * Does the job for some files, and returns when it is done for all. The queue has no other files meanwhile.
+     * Does the job for the given files, with the help of movers, and returns when all are done. The queue must have no
+     * other files meanwhile.
      *
-     * @param here does it on the calling thread
-     * @param elsewhere gets the files that movers have done
+     * @param here does the job for files on the calling thread
+     * @param elsewhere receives the files that movers have done
      */
     public void runAll(List<T> files, Work<T> here, Work<T> elsewhere)
             throws FsException, IOException, InterruptedException {

@@ -12,13 +12,16 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.Asker;
 
-/** A path from the asker's directory, as far as the asker could follow it in a state. Immutable. */
+/**
+ * A path that starts at the asker's directory. In each state of the catalog, it is followed only as far as the asker's
+ * rights allowed. Immutable.
+ */
 final class AskedPath implements PathHistory.View {
     private final AskerRights rights;
     private final List<byte[]> names;
     private final Set<Long> closedParents;
 
-    /** The inodes below the root, down to the asker's directory. */
+    /** The inode numbers of the directories from the root (excluded) down to the asker's directory. */
     private final List<Long> place;
 
     AskedPath(Asker asker, List<byte[]> names) {
@@ -27,7 +30,7 @@ final class AskedPath implements PathHistory.View {
         this.closedParents = asker.closedParents();
         List<Long> inos = new ArrayList<>(asker.parents());
         inos.add(asker.ino());
-        // a file that is no directory has no parents, and so a place that no state has
+        // A file that is not a directory has no parents. It gets a path that matches no state.
         this.place = inos.getFirst() == Volume.ROOT ? inos.subList(1, inos.size()) : List.of(0L);
     }
 
@@ -36,7 +39,10 @@ final class AskedPath implements PathHistory.View {
         return place.size() + names.size();
     }
 
-    /** The entries to the asker's directory, as far as it had its present place and the way was open. */
+    /**
+     * Returns the entries from the root to the asker's directory in a state. The list ends early where the state
+     * differs from the current path, or where the asker could not search a parent.
+     */
     private List<Entry> place(CatalogLookup state) throws FsException, IOException {
         List<Entry> found = new ArrayList<>();
         for (long ino : place) {

@@ -13,7 +13,7 @@ import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.SimpleCredentials;
 
-/** What an asker may see of inodes as a state has them. Immutable. */
+/** Decides what the asking user may see of the inodes in a state of the catalog. Immutable. */
 final class AskerRights {
     private static final String ACCESS_ACL = "system.posix_acl_access";
     private static final String DEFAULT_ACL = "system.posix_acl_default";
@@ -30,7 +30,7 @@ final class AskerRights {
         return asker.privileged() || inode.item().uid() == asker.uid();
     }
 
-    /** False for what is no directory, such as a symbolic link. */
+    /** Returns whether the asker may search a directory; false for any other file, such as a symbolic link. */
     boolean maySearch(CatalogInode inode) {
         return permits(inode, Acls.EXECUTE);
     }
@@ -48,7 +48,7 @@ final class AskerRights {
             return asker.privileged() || (item.mode() >> 6 & wanted) == wanted;
         }
         for (CatalogInode.Xattr xattr : directory.xattrs()) {
-            // as in Linux, an ACL counts only with some permission for the group class
+            // As in Linux, an ACL counts only if the mode gives the group class some permission.
             if ((item.mode() & 0070) != 0 && NameText.decode(xattr.name()).equals(ACCESS_ACL)) {
                 try {
                     return PosixAcl.decode(xattr.value()).permits(who, item.uid(), item.gid(), wanted);
@@ -61,10 +61,10 @@ final class AskerRights {
     }
 
     /**
-     * Whether a mount hides an entry: by its inode, which may have had another name, or by its name or path, which may
-     * have had another inode.
+     * Returns whether one of the asker's mounts hides an entry. A mount point matches by inode, since it may have had
+     * another name, or by name or path, since those may have led to another inode.
      *
-     * @param way the names from the asker's directory to the one that has the entry
+     * @param way the names from the asker's directory to the directory that has the entry
      */
     boolean isCovered(long directory, List<byte[]> way, Entry entry) {
         if (asker.mountPoints().isEmpty()) {
@@ -80,7 +80,7 @@ final class AskerRights {
                         || point.name().equals(name) && (point.directory() == 0 || point.directory() == directory));
     }
 
-    /** With no more than stat(2) shows. */
+    /** Returns a copy of an inode with only the attributes that stat(2) shows. */
     static CatalogInode bare(CatalogInode inode) {
         InodeItem was = inode.item();
         InodeItem item = new InodeItem();
@@ -95,7 +95,10 @@ final class AskerRights {
         return CatalogInode.of(item);
     }
 
-    /** As the asker can make it again. An owner or group that they cannot give is {@link EarlierFile#ANY_ID}. */
+    /**
+     * Returns an inode with only the attributes that the asker can set on a restored file. An owner or group that the
+     * asker cannot assign becomes {@link EarlierFile#ANY_ID}.
+     */
     CatalogInode restorable(long ino, CatalogInode inode) {
         InodeItem item = bare(inode).item();
         boolean directory = Modes.isDirectory(item.mode());

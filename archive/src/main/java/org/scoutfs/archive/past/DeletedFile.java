@@ -6,12 +6,12 @@ import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.catalog.CatalogInode;
 
 /**
- * A file or directory that an earlier state has, and the volume no longer.
+ * A file or directory that is in an earlier state of the catalog, but no longer in the volume.
  *
- * @param names lead to it from the path that was asked for; there are none for that path itself
- * @param state is the last one that has it under this path
- * @param inode has no more than stat(2) shows
- * @param stored says what the archive had of its contents in that state
+ * @param names the path to the file from the requested path; empty for the requested path itself
+ * @param state the last state that has the file under this path
+ * @param inode only the attributes that stat(2) shows
+ * @param stored what the archive had of the file's contents in that state
  */
 public record DeletedFile(
         List<byte[]> names, CatalogState state, long ino, CatalogInode inode, PathHistory.Stored stored) {}

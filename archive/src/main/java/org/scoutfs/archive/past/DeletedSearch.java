@@ -21,18 +21,18 @@ import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 
 /**
- * Finds one page of an asker's deleted files at and below a path, in all states of a history. One object makes one
- * page, on one thread.
+ * Finds one page of a user's deleted files at and below a path, in all states of a history. Each instance produces one
+ * page. Not thread-safe.
  *
- * <p>It walks the tree of all entries that ever were there, and judges each by the last state that has it. A page ends
- * with the positions of the entries on the way to the next one. The next page walks down by them with the same checks,
- * so an asker gains nothing by making them up.
+ * <p>It walks the tree of all entries that ever existed, and judges each entry by the last state that has it. A page
+ * ends with the directory positions that lead to the start of the next page. The search for the next page follows these
+ * positions with the same permission checks, so a user gains nothing by making them up.
  */
 final class DeletedSearch {
-    /** Directories that lie deeper below the path are not entered. */
+    /** The maximum depth below the requested path to which directories are entered. */
     private static final int MAX_DEPTH = 256;
 
-    /** The volume is asked for so many files at a time. */
+    /** The number of files whose existence is checked in one request to the volume. */
     private static final int BATCH = 1000;
 
     private static final int BATCH_BYTES = 256 << 10;
@@ -57,7 +57,7 @@ final class DeletedSearch {
     private long foundBytes;
     private long entries;
 
-    /** A page ends when it has read so many entries, has opened so many states, or has found so many bytes of rows. */
+    /** The limits at which a page ends: entries read, states opened, and bytes of rows found. */
     record Limits(int entries, int states, int bytes) {
         static final Limits USUAL = new Limits(50_000, 500, 512 << 10);
     }
@@ -65,11 +65,11 @@ final class DeletedSearch {
     private record DirectoryAt(long ino, int state) {}
 
     /**
-     * A directory during the states in which it had one path.
+     * A directory during a range of states in which its path did not change.
      *
-     * @param names lead to it from the asker's directory
-     * @param parent is null for the asker's directory
-     * @param open remembers for some states whether the asker could see its entries
+     * @param names the path to it from the asker's directory
+     * @param parent null for the asker's directory
+     * @param open caches, by state index, whether the asker could see its entries
      */
     private record Directory(
             long ino,
@@ -80,8 +80,9 @@ final class DeletedSearch {
             Map<Integer, Boolean> open) {}
 
     /**
-     * @param path leads from the asker's directory to the top of the search
-     * @param searchedIno is a directory on that way that the asker has searched by itself; 0 for none
+     * @param path the names from the asker's directory to the top of the search
+     * @param searchedIno a directory on that path that is skipped, because the asker has searched it separately; 0 for
+     *     none
      */
     DeletedSearch(
             StateRow states, Asker asker, List<byte[]> path, long searchedIno, PresentFiles present, Limits limits) {
@@ -94,14 +95,18 @@ final class DeletedSearch {
         this.limits = limits;
     }
 
-    /** @param from the positions with which the page before has ended; none at first */
+    /**
+     * Returns the next page of deleted files.
+     *
+     * @param from the positions with which the previous page ended; empty for the first page
+     */
     DeletedPage page(List<Long> from) throws FsException, IOException {
         walk(new Directory(asker.ino(), 0, states.last(), List.of(), null, new HashMap<>()), from);
         dropPresent();
         return new DeletedPage(found, List.copyOf(next));
     }
 
-    /** Returns false if the page is full. */
+    /** Searches a directory and everything below it. Returns false if it stopped because the page is full. */
     private boolean walk(Directory directory, List<Long> from) throws FsException, IOException {
         DirectoryPast past = new DirectoryPast(
                 states, directory.ino, directory.first, directory.last, from.isEmpty() ? 0 : from.getFirst());
@@ -116,16 +121,16 @@ final class DeletedSearch {
         return true;
     }
 
-    /** Each page gets at least one entry further. */
+    /** Returns whether the page has reached a limit. Every page advances by at least one entry. */
     private boolean isFull() {
         return entries > 0
                 && (entries >= limits.entries || states.opened() >= limits.states || foundBytes >= limits.bytes);
     }
 
     /**
-     * Returns false if the page is full.
+     * Checks one entry and searches below it. Returns false if it stopped because the page is full.
      *
-     * @param from where to go on below the entry; none if no page before has seen it
+     * @param from the positions at which to resume below the entry; empty if no earlier page has visited it
      */
     private boolean visit(Directory directory, DirectoryPast past, Entry entry, List<Long> from)
             throws FsException, IOException {
@@ -162,12 +167,15 @@ final class DeletedSearch {
         return walk(new Directory(entry.ino(), past.firstState(), last, names, directory, new HashMap<>()), from);
     }
 
-    /** The asker has named the entries on the way to the path. All below it have to be listed. */
+    /**
+     * Returns whether the asker may enter a directory. Above the requested path, search permission is enough, because
+     * the asker has supplied the names. From there down, read permission is needed too.
+     */
     private boolean mayEnter(CatalogInode directory, List<byte[]> names) {
         return names.size() < path.size() ? rights.maySearch(directory) : rights.mayList(directory);
     }
 
-    /** Whether the asker could reach a directory in a state, and see its entries. */
+    /** Returns whether the asker could reach a directory in a state, and see its entries. */
     private boolean isOpen(Directory directory, int state) throws FsException, IOException {
         Boolean known = directory.open.get(state);
         if (known == null) {
@@ -184,8 +192,8 @@ final class DeletedSearch {
     }
 
     /**
-     * Whether the next state has another file of the asker under the same name, as after an editor has saved it. Only
-     * the last of such files is listed.
+     * Returns whether the next state has another file of the asker under the same name, as after an editor has saved
+     * it. Only the last file of such a series is listed.
      */
     private boolean isReplaced(Directory directory, Entry entry, int last) throws FsException, IOException {
         if (last == directory.last || !isOpen(directory, last + 1)) {
@@ -205,7 +213,10 @@ final class DeletedSearch {
         return names.contains(NameText.decode(entry.name()));
     }
 
-    /** Returns the names of the asker's files that are new in a directory, or the first ones of very many. */
+    /**
+     * Returns the names of the asker's files that are new in a directory since the previous state. At most
+     * {@link #MAX_NEW_NAMES} entries are read.
+     */
     private Set<String> readNewNames(DirectoryAt directory) throws FsException, IOException {
         CatalogLookup lookup = states.lookup(directory.state);
         CatalogLookup.Cursor cursor =
@@ -237,7 +248,10 @@ final class DeletedSearch {
                         .sum();
     }
 
-    /** A file that was only moved, or that has another name, is not deleted. */
+    /**
+     * Moves the candidates to the results, except those that still exist: a file that was only moved, or that has
+     * another name, is not deleted.
+     */
     private void dropPresent() throws FsException {
         Set<Long> there =
                 present.among(candidates.stream().map(DeletedFile::ino).toList(), asker);

@@ -11,14 +11,14 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
 /**
- * All entries that one directory had in a range of states, in the order of their positions. It checks no rights. One
- * thread.
+ * Lists all entries that one directory had in a range of states, in the order of their positions. It checks no
+ * permissions. Not thread-safe.
  *
- * <p>Within one history a directory gives each position once, and in ascending order. So the states that have an entry
- * follow each other without a gap, and both the first and the last of them are found by bisection.
+ * <p>Within one history, a directory assigns each position only once, and in ascending order. So the states that have
+ * an entry follow each other without a gap, and a binary search finds the first and the last of them.
  */
 final class DirectoryPast {
-    /** Each of these keeps one run of entries in memory. */
+    /** The maximum number of cached readers. Each keeps one run of entries in memory. */
     private static final int MAX_READERS = 64;
 
     private final StateRow states;
@@ -31,11 +31,11 @@ final class DirectoryPast {
 
     private long position;
 
-    /** A cursor, and the entry that it has given last; that is null at the end of the directory. */
+    /** A cursor, and the entry that it returned last. The entry is null at the end of the directory. */
     private record Reader(
             CatalogLookup.Cursor cursor, @Nullable Entry entry) {}
 
-    /** @param position of the first entry to give */
+    /** @param position the directory position of the first entry to return */
     DirectoryPast(StateRow states, long ino, int first, int last, long position) throws FsException, IOException {
         this.states = states;
         this.ino = ino;
@@ -44,18 +44,24 @@ final class DirectoryPast {
         this.current = firstWithPosition(first);
     }
 
-    /** Returns the first state from an index on in which the directory had given the present position. */
+    /**
+     * Returns the index of the first state, from {@code from} on, in which the directory had already assigned the
+     * current position.
+     */
     private int firstWithPosition(int from) throws FsException, IOException {
         return StateRow.firstWhere(from, last, index -> nextPosition(states, index, ino) > position);
     }
 
-    /** Returns the position that the next entry of a directory would have got in a state; 0 before it was made. */
+    /**
+     * Returns the position that a directory would have assigned to its next entry in a state; 0 if the directory did
+     * not exist yet.
+     */
     static long nextPosition(StateRow states, int index, long ino) throws FsException, IOException {
         CatalogInode inode = states.lookup(index).inode(ino);
         return inode == null ? 0 : inode.item().nextReaddirPos();
     }
 
-    /** Returns null after the last entry. */
+    /** Returns the next entry, or null after the last one. */
     @Nullable
     Entry next() throws FsException, IOException {
         while (current <= last) {
@@ -70,12 +76,12 @@ final class DirectoryPast {
         return null;
     }
 
-    /** Returns the first state of the range that has the entry which {@link #next} has just given. */
+    /** Returns the first state of the range that has the entry which {@link #next} has just returned. */
     int firstState() {
         return current;
     }
 
-    /** Returns the last state of the range that has the entry which {@link #next} has just given. */
+    /** Returns the last state of the range that has the entry which {@link #next} has just returned. */
     int lastState(Entry entry) throws FsException, IOException {
         int gone = StateRow.firstWhere(current + 1, last, index -> {
             Entry there = atOrAfter(index, entry.pos());
@@ -89,7 +95,11 @@ final class DirectoryPast {
         readers.clear();
     }
 
-    /** @param from is never less than in the call before for that state */
+    /**
+     * Returns the first entry at or after a position in the state with this index, or null if there is none.
+     *
+     * @param from the position; never less than in the previous call for that state
+     */
     private @Nullable Entry atOrAfter(int index, long from) throws FsException, IOException {
         Reader reader = readers.get(index);
         if (reader == null || reader.entry != null && from - reader.entry.pos() > CatalogEntries.POSITIONS) {

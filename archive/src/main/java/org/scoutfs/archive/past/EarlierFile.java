@@ -5,25 +5,25 @@ import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 
 /**
- * A name in a state, as its owner gets it.
+ * A file or directory of an earlier state, as the agent sends it to its owner.
  *
- * @param step from its directory
- * @param contents of a small file if they came along, else empty
+ * @param step the file's entry in its directory
+ * @param contents the contents of a small file if the agent has included them, else empty
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record EarlierFile(Step step, long ino, CatalogInode inode, Condition condition, byte[] contents) {
-    /** An owner or group that the asker cannot give. */
+    /** Stands for an owner or group that the asker is not allowed to assign. */
     public static final int ANY_ID = -1;
 
-    /** An entry of a directory; its position spares the agent a search. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** The name and position of a directory entry. The position saves the agent a search by name. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Step(byte[] name, long position) {}
 
-    /** Whether it can be restored from this state. */
+    /** Whether the file can be restored from this state. */
     public enum Condition {
         COMPLETE,
         NOT_ARCHIVED,
-        /** Its extended attributes do not fit into an answer, and are left out. */
+        /** The file's extended attributes do not fit into an answer, and are left out. */
         TOO_MANY_ATTRIBUTES
     }
 

@@ -12,13 +12,18 @@ import org.scoutfs.format.Timespec;
 import org.scoutfs.libc.NameText;
 
 /**
- * Removes a {@link GivenSum} that is of an earlier version from a file that is about to be copied. The copy is a new
- * inode without records, so the sum would apply again, and the copy would never count as archived.
+ * Removes an outdated {@link GivenSum} (one given for an earlier data version) from a file that is about to be
+ * restored. The restored file is a new inode without records, so the sum would apply again, and the file would never
+ * count as archived.
  */
 public final class ExpiredSum {
     private ExpiredSum() {}
 
-    /** @param inode with its records */
+    /**
+     * Returns the inode without its given sum if that sum is outdated, else unchanged.
+     *
+     * @param inode must still have its records
+     */
     public static CatalogInode removedFrom(long ino, CatalogInode inode) {
         if (inode.xattrs().stream().noneMatch(ExpiredSum::isGivenSum)) {
             return inode;

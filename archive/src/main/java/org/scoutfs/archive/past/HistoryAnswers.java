@@ -36,11 +36,14 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.ioctl.Asker;
 
 /**
- * The agent's answers to {@link HistoryQuestions}, from the newest catalog that can be read and has an answer. All
- * threads.
+ * Answers {@link HistoryQuestions} in the agent. It uses the newest catalog that can be read and has an answer.
+ * Thread-safe.
  */
 public final class HistoryAnswers {
-    /** A catalog that is no further behind keeps its rank, so that the pages of one listing come from one catalog. */
+    /**
+     * A catalog that is less than this behind the newest counts as equally new, so that all pages of one listing come
+     * from the same catalog.
+     */
     private static final long LAG_SECONDS = 300;
 
     private final StoreSet stores;
@@ -49,7 +52,7 @@ public final class HistoryAnswers {
     private final HostClock clock;
     private final OpenStates open;
 
-    /** Says whether a catalog ends with the volume's present history. */
+    /** Tests whether the last history of a catalog is the volume's current history. */
     @FunctionalInterface
     interface Follows {
         boolean test(ArchiveStore store) throws FsException, IOException;
@@ -67,7 +70,7 @@ public final class HistoryAnswers {
 
     @FunctionalInterface
     private interface Reply {
-        /** Only reads the question. */
+        /** Only parses the question. The returned action does the work and writes the answer. */
         Messages.Writing to(Asker asker, Messages.In question) throws FsException, IOException;
     }
 
@@ -86,7 +89,7 @@ public final class HistoryAnswers {
 
     @FunctionalInterface
     private interface CatalogUse<T> {
-        /** Null: the next catalog is tried. */
+        /** Returns the result from this catalog, or null to have the next catalog tried. */
         @Nullable
         T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
     }
@@ -125,7 +128,8 @@ public final class HistoryAnswers {
     }
 
     /**
-     * Returns the catalogs with states of the present history, in the order of the stores; inherited ones come last.
+     * Returns the catalogs that have states of the current history, in the order of the stores. Inherited catalogs come
+     * last.
      */
     private List<Found> catalogs(List<IOException> failures) throws FsException {
         List<Found> own = new ArrayList<>();
@@ -162,7 +166,7 @@ public final class HistoryAnswers {
         return first(LAG_SECONDS, use);
     }
 
-    /** @return null if no catalog has a result */
+    /** Tries the catalogs, newest first, and returns the first result; null if no catalog has one. */
     private <T> @Nullable T first(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
         List<IOException> failures = new ArrayList<>();
         List<Found> all = new ArrayList<>(catalogs(failures));
@@ -210,7 +214,10 @@ public final class HistoryAnswers {
         answer.moments(moments == null ? List.of() : moments);
     }
 
-    /** The answer is the same for all askers and paths, so it tells nothing of any file. */
+    /**
+     * Writes when the current history began, or 0 if the catalog has no earlier one. The answer is the same for all
+     * askers and paths, so it reveals nothing about any file.
+     */
     private void begin(Messages.Out answer) throws FsException, IOException {
         Long seconds = first((catalog, states) -> catalog.states().stream()
                         .anyMatch(state -> state.number() < states.getFirst().number())
@@ -272,7 +279,7 @@ public final class HistoryAnswers {
         answer.write(found);
     }
 
-    /** The last so many files on a path that a state has. */
+    /** Returns the last {@code count} files along a path, as they were in a state. */
     private static List<EarlierFile> way(Asker asker, AskedPath path, int count, CatalogLookup state)
             throws FsException, IOException {
         List<Entry> entries = new ArrayList<>(List.of(CatalogLookup.ROOT));
@@ -281,13 +288,13 @@ public final class HistoryAnswers {
         List<EarlierFile> files = new ArrayList<>();
         long bytes = 0;
         for (Entry entry : entries.subList(entries.size() - count, entries.size())) {
-            // the name of the asker's own directory is in one that they may not see
+            // The name of the asker's own directory is hidden, because the asker may not be allowed to list its parent.
             Entry shown = entry.ino() == asker.ino() ? new Entry(0, entry.ino(), entry.type(), new byte[0]) : entry;
             CatalogInode inode = Objects.requireNonNull(state.inode(entry.ino()));
             files.add(EarlierFile.of(shown, rights.restorable(entry.ino(), inode), true));
             bytes += files.getLast().inode().encode().length;
             if (bytes > Answerer.MAX_ANSWER_BYTES) {
-                throw new Refusal(Errno.E2BIG, "its directories have too many extended attributes");
+                throw new Refusal(Errno.E2BIG, "the directories on its path have too many extended attributes");
             }
         }
         return files;
@@ -308,7 +315,7 @@ public final class HistoryAnswers {
             return null;
         });
         if (lookup == null) {
-            throw new Refusal(Errno.ESTALE, "that state has been pruned meanwhile: repeat the command");
+            throw new Refusal(Errno.ESTALE, "the state of the catalog was pruned meanwhile: repeat the command");
         }
         if (!new AskedPath(key.asker(), List.of()).hasPlace(lookup)) {
             throw OpenState.notFound();

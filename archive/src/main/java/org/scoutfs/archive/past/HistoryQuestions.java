@@ -9,27 +9,42 @@ import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.error.FsException;
 
-/** What a command asks the agent about the past below one directory. One thread. */
+/** Lets a command ask the agent about the past of the files below one directory. Not thread-safe. */
 public final class HistoryQuestions {
     private final Agent agent;
 
-    /** Takes a question on that directory to the agent. */
+    /** Sends a question about that directory to the agent, and returns the answer. */
     @FunctionalInterface
     public interface Agent {
         byte[] ask(String kind, byte[] question) throws FsException, IOException;
     }
 
-    /** @param way a file for each name of the path; without names, the directory itself */
+    /**
+     * The result of {@link #find}.
+     *
+     * @param way one file for each name of the path; for an empty path, the directory itself
+     */
     public record Found(CatalogState state, List<EarlierFile> way) {}
 
-    /** @param next position to go on from; -1 at the end */
+    /**
+     * One page of a directory listing.
+     *
+     * @param next the position at which the next page begins; -1 at the end
+     */
     public record Page(List<EarlierFile> files, long next) {}
 
-    /** @param next where the next page begins; empty at the end. A page before the end may have no files */
+    /**
+     * One page of deleted files. Even a page that is not the last may have no files.
+     *
+     * @param next the positions at which the next page begins; empty at the end
+     */
     public record DeletedPage(List<DeletedFile> files, List<Long> next) {}
 
-    /** Contents that follow a hole, or the offset that was asked for. Empty only at the end of the file. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /**
+     * A piece of a file's contents. It begins at the requested offset, or after the hole that is there. It is empty
+     * only at the end of the file.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Piece(long offset, byte[] bytes) {}
 
     public HistoryQuestions(Agent agent) {
@@ -41,9 +56,9 @@ public final class HistoryQuestions {
     }
 
     /**
-     * How a path has changed, the oldest first.
+     * Passes the changes of a path to a consumer, oldest first.
      *
-     * @return whether any state has it
+     * @return whether any state has the path
      */
     public boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException, IOException {
         for (int after = -1; ; ) {
@@ -65,9 +80,9 @@ public final class HistoryQuestions {
     }
 
     /**
-     * The last state up to a time that has a path, and its contents if it is a regular file.
+     * Finds the last state, up to a given time, that has a path and, for a regular file, its archived contents.
      *
-     * @throws FsException ENOENT if none has the path, ENODATA if none has contents
+     * @throws FsException ENOENT if no state has the path, ENODATA if no state has the contents
      */
     public Found find(List<byte[]> names, long latestSeconds) throws FsException, IOException {
         Messages.In answer = ask(Messages.FIND, out -> {
@@ -78,11 +93,11 @@ public final class HistoryQuestions {
     }
 
     /**
-     * Returns the next of the asker's files at and below a path that the volume no longer has.
+     * Returns the next page of the asker's deleted files at and below a path.
      *
-     * @param searchedIno a directory on the way to the path that is left out; 0 for none
-     * @param from empty at first
-     * @throws FsException EOPNOTSUPP if the agent is of an earlier release
+     * @param searchedIno a directory on the way to the path that is skipped; 0 for none
+     * @param from the positions from the previous page; empty for the first page
+     * @throws FsException EOPNOTSUPP if the agent is too old to know this question
      */
     public DeletedPage deleted(List<byte[]> names, long searchedIno, List<Long> from) throws FsException, IOException {
         Messages.In answer = ask(Messages.DELETED, out -> {
@@ -95,21 +110,30 @@ public final class HistoryQuestions {
 
     /**
      * Returns the Unix time of the first state after the last restore or repair, if the archive still has earlier
-     * states; else 0. The agent shows nothing of those.
+     * states; else 0. The agent shows nothing of the earlier states.
      *
-     * @throws FsException EOPNOTSUPP if the agent is of an earlier release
+     * @throws FsException EOPNOTSUPP if the agent is too old to know this question
      */
     public long historyBegin() throws FsException, IOException {
         return ask(Messages.BEGIN, _ -> {}).readLong();
     }
 
-    /** @param position 0 at first */
+    /**
+     * Returns one page of the entries that a directory had in a state.
+     *
+     * @param position where the page begins; 0 for the first page
+     */
     public Page list(CatalogState state, List<Step> directory, long position) throws FsException, IOException {
         Messages.In answer = askAt(Messages.LIST, state, directory, position);
         return new Page(answer.files(), answer.readLong());
     }
 
-    /** @throws ColdObjectException after the agent has ordered the restore; its name only tells objects apart */
+    /**
+     * Reads a piece of a file's contents as they were in a state.
+     *
+     * @throws ColdObjectException if the contents are in cold storage. The agent has then ordered their restore. The
+     *     name in the exception only serves to distinguish objects
+     */
     public Piece read(CatalogState state, List<Step> file, long offset) throws FsException, IOException {
         Messages.In answer = askAt(Messages.READ, state, file, offset);
         int cold = answer.readInt();

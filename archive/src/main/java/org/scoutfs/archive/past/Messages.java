@@ -18,10 +18,11 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
 /**
- * The questions and answers of this package as bytes, big-endian. Lists and bytes begin with their length.
+ * Encodes the questions and answers of this package, big-endian. Lists and byte arrays begin with their length. Each
+ * row gives a kind of question, what the question contains, and what the answer contains.
  *
  * <pre>
- * LOG      names, state number after which to go on or -1   moments
+ * LOG      names, state number after which to resume or -1  moments
  * FIND     names, latest time                               state, a file for each name, or for the directory itself
  * LIST     state, steps, first position                     files, next position or -1
  * READ     state, steps, offset                             0 or the key of a cold object, offset, bytes
@@ -37,7 +38,7 @@ final class Messages {
     static final String DELETED = "history.deleted";
     static final String BEGIN = "history.begin";
 
-    /** An answer to LOG with so many is not the last. */
+    /** The maximum number of moments in one answer to LOG. After a full answer, the command asks again. */
     static final int MAX_MOMENTS = 1000;
 
     private Messages() {}
@@ -87,7 +88,7 @@ final class Messages {
             }
         }
 
-        /** Without its seq, which is of no use to a command. */
+        /** Writes a state without its sequence number, which commands do not need. */
         void state(CatalogState state) throws IOException {
             writeLong(state.unixSeconds());
             writeInt(state.number());
@@ -136,7 +137,10 @@ final class Messages {
         }
     }
 
-    /** No length in it takes more memory than the message has. What is cut off is an {@link EOFException}. */
+    /**
+     * Parses a message. A length field cannot make it allocate more memory than the message has bytes. A truncated
+     * message causes an {@link EOFException}.
+     */
     static final class In extends DataInputStream {
         In(byte[] message) {
             super(new ByteArrayInputStream(message));
@@ -145,7 +149,7 @@ final class Messages {
         private int length() throws IOException {
             int length = readInt();
             if (length < 0 || length > available()) {
-                throw new EOFException("a length of " + length);
+                throw new EOFException("the message has an invalid length field: " + length);
             }
             return length;
         }

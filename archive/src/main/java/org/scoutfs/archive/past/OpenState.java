@@ -27,16 +27,16 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.ioctl.Asker;
 
 /**
- * A state in which the asker's directory had its present place, with what is worth keeping from one question to the
- * next: blocks of the catalog, and the object that is being read. One thread at a time.
+ * A state of the catalog that is open for one asker, whose directory had its current path in that state. It keeps
+ * catalog blocks and the object that is being read from one question to the next. Only one thread may use it at a time.
  */
 final class OpenState implements AutoCloseable {
-    /** A page ends after so many entries, shown or not, or with so many bytes. */
+    /** The number of entries, shown or hidden, after which a page ends. It also ends at {@link #PAGE_BYTES}. */
     private static final int PAGE_ENTRIES = 1000;
 
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** Of a file whose contents come with its name. */
+    /** The maximum size of a file whose contents are included in the directory listing. */
     private static final int SMALL_BYTES = 64 << 10;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -58,7 +58,7 @@ final class OpenState implements AutoCloseable {
         this.rights = new AskerRights(asker);
     }
 
-    /** The one failure for all that does not exist, and all that is not shown. */
+    /** Returns the error for a file that does not exist. Files that the asker may not see get the same error. */
     static Refusal notFound() {
         return new Refusal(Errno.ENOENT, "the archive has no file of yours with this name");
     }
@@ -102,7 +102,7 @@ final class OpenState implements AutoCloseable {
         Reached directory = reach(steps);
         if (!rights.mayList(directory.inode)) {
             throw rights.owns(directory.inode)
-                    ? new Refusal(Errno.EACCES, "its mode did not let you list it at that time")
+                    ? new Refusal(Errno.EACCES, "the directory's permissions did not let you list it at that time")
                     : notFound();
         }
         List<byte[]> way = names(steps);
@@ -136,7 +136,10 @@ final class OpenState implements AutoCloseable {
         return new Page(files, entry == null ? -1 : entry.pos());
     }
 
-    /** What is cold, damaged or in a store that is down is left to {@link #read}. */
+    /**
+     * Adds the contents of small files to a listing. Contents that are cold, damaged or in a store that is down are
+     * missing here, and the command fetches them with {@link #read}.
+     */
     private static void addContents(Map<Long, SmallObjects.Contents> read, List<EarlierFile> files) {
         files.replaceAll(file -> {
             SmallObjects.Contents contents = read.get(file.ino());
@@ -147,7 +150,11 @@ final class OpenState implements AutoCloseable {
         });
     }
 
-    /** @throws ColdObjectException after it has ordered the restore */
+    /**
+     * Reads the next piece of a file's contents, skipping a hole at the offset.
+     *
+     * @throws ColdObjectException if the contents are in cold storage; their restore has then been ordered
+     */
     Piece read(List<Step> steps, long offset) throws FsException, IOException {
         Reached file = reach(steps);
         Choice exact = ContentsChoice.exact(stores, file.ino, file.inode);

@@ -11,11 +11,11 @@ import org.scoutfs.host.HostTimer;
 import org.scoutfs.ioctl.Asker;
 
 /**
- * The states that askers have used last. They are closed after a short time, since an open object keeps a tape from
- * being unmounted. All threads.
+ * Caches the states that askers have used last. They are closed after a short time, since an open object keeps a tape
+ * from being unmounted. Thread-safe.
  */
 final class OpenStates {
-    /** Each has a cache of the catalog, and one part of an object. */
+    /** The maximum number of cached states. Each holds catalog blocks and one part of an object in memory. */
     private static final int MAX_OPEN = 4;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -23,7 +23,7 @@ final class OpenStates {
     private final HostClock clock;
     private final Map<Key, Idle> idle = new LinkedHashMap<>();
 
-    /** With all that rights depend on. */
+    /** The key of a cached state. It includes everything that access rights depend on. */
     record Key(Asker asker, CatalogState state) {}
 
     private record Idle(OpenState state, HostTimer timer) {}
@@ -32,7 +32,9 @@ final class OpenStates {
         this.clock = clock;
     }
 
-    /** Null if there is none. It is the caller's until {@link #put}. */
+    /**
+     * Removes a state from the cache and returns it, or null if there is none. The caller owns it until {@link #put}.
+     */
     synchronized @Nullable OpenState take(Key key) {
         Idle found = idle.remove(key);
         if (found == null) {
@@ -42,7 +44,7 @@ final class OpenStates {
         return found.state;
     }
 
-    /** Takes the place of that user's last one. */
+    /** Caches a state, and closes the one that was cached for the same user. */
     synchronized void put(Key key, OpenState state) {
         List.copyOf(idle.keySet()).stream()
                 .filter(other -> other.asker.uid() == key.asker.uid())

@@ -11,10 +11,10 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.Asker;
 
-/** Knows which files the volume has at this moment, which may be minutes after its last state. */
+/** Finds out which files the volume has right now, which may be minutes after the latest state of the catalog. */
 @FunctionalInterface
 interface PresentFiles {
-    /** Returns those of some inodes that exist. One that is no longer the asker's is as good as gone to them. */
+    /** Returns those of the given inodes that exist. A file that the asker no longer owns counts as gone. */
     Set<Long> among(List<Long> inos, Asker asker) throws FsException;
 
     static PresentFiles of(Volume volume) {
@@ -24,7 +24,7 @@ interface PresentFiles {
         };
     }
 
-    /** A damaged inode counts as present. */
+    /** Returns the inodes that exist and belong to the asker. A damaged inode counts as present. */
     private static Set<Long> owned(VolumeIndexes indexes, List<Long> inos, Asker asker) throws FsException {
         Set<Long> present = new HashSet<>();
         for (FileFacts file : indexes.facts(inos, false, (ino, _) -> present.add(ino))) {
@@ -35,7 +35,10 @@ interface PresentFiles {
         return present;
     }
 
-    /** A volume of format version 1 gives no facts. Opening the files would not do: some are FIFOs. */
+    /**
+     * Returns the inodes that are allocated. This is for volumes of format version 1, which provide no
+     * {@link FileFacts}. The files are not opened, because some may be FIFOs.
+     */
     private static Set<Long> allocated(Volume volume, List<Long> inos) throws FsException {
         Set<Long> present = new HashSet<>();
         long[] group = {};

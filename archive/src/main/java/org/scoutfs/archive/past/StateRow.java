@@ -9,13 +9,15 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.error.FsException;
 
-/** The states of one history by their index, oldest first. Each is opened when it is first needed. One thread. */
+/**
+ * The states of one history, accessed by index, oldest first. Each is opened when it is first needed. Not thread-safe.
+ */
 final class StateRow {
     private final Catalog catalog;
     private final List<CatalogState> states;
     private final Map<Integer, CatalogLookup> open = new HashMap<>();
 
-    /** A test of the state with an index. */
+    /** A condition on the state that has a given index. */
     @FunctionalInterface
     interface Test {
         boolean holds(int index) throws FsException, IOException;
@@ -51,12 +53,12 @@ final class StateRow {
     }
 
     /**
-     * Returns the first index of a range at which a test holds, or the index after the range.
+     * Returns the first index of a range at which a test holds, or {@code last + 1} if there is none.
      *
-     * @param test holds for all later states once it holds for one
+     * @param test once it holds for a state, it must hold for all later states
      */
     static int firstWhere(int first, int last, Test test) throws FsException, IOException {
-        // Most directories and files never change, so the two ends mostly decide.
+        // Most directories and files never change, so testing the two ends is usually enough.
         if (first > last || !test.holds(last)) {
             return last + 1;
         }

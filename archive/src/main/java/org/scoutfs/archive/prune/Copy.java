@@ -9,9 +9,9 @@ import org.scoutfs.archive.store.CopyLocation;
 /**
  * The contents of one file in the store: an object of its own, or a part of a pack.
  *
- * @param object of the storage, as it was listed
- * @param packed null if the object is the file's own
- * @param naming null if a record names the copy by its place
+ * @param object the object that holds the copy, as the storage listed it
+ * @param packed the copy's location in a pack; null if the object is the file's own
+ * @param naming null if a record refers to the copy by its location
  */
 public record Copy(
         long ino,
@@ -19,7 +19,7 @@ public record Copy(
         ObjectStorage.Info object,
         @Nullable CopyLocation packed,
         @Nullable Naming naming) {
-    /** Decides whether a record leads to a copy, in a store whose copies change their places. */
+    /** Decides whether a record refers to a copy, in a store whose copies change their locations. */
     @FunctionalInterface
     public interface Naming {
         boolean isNamedBy(ArchiveRecord record) throws IOException;
@@ -29,7 +29,10 @@ public record Copy(
         this(ino, version, object, packed, null);
     }
 
-    /** Whether a record is of this version or a later one. An agent never follows it with a record of this copy. */
+    /**
+     * Returns whether a record is of this copy's data version or a later one. An agent never replaces such a record
+     * with one for this copy.
+     */
     boolean isSupersededBy(@Nullable ArchiveRecord record) {
         return record != null && Long.compareUnsigned(version, record.version()) <= 0;
     }

@@ -8,11 +8,11 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Deletes objects in batches, or in a dry run only reports them. One thread. */
+/** Deletes objects in batches, or in a dry run only reports them. Not thread-safe. */
 final class Deletions {
     private static final int BATCH = 1000;
 
-    /** After so many in a row, the store refuses all. */
+    /** The number of failed deletions in a row after which the store is assumed to refuse all of them. */
     private static final int MAX_FAILURES = 10;
 
     private final ArchiveStore store;
@@ -21,7 +21,9 @@ final class Deletions {
     private final boolean dryRun;
     private final List<Entry> batch = new ArrayList<>();
 
-    /** Runs between decisions and deletions, and throws if the decisions no longer hold. */
+    /**
+     * A check that runs just before objects are deleted. It throws if the decisions to delete them are no longer valid.
+     */
     @FunctionalInterface
     interface Guard {
         void check() throws FsException, IOException;
@@ -30,9 +32,9 @@ final class Deletions {
     /**
      * An object to delete.
      *
-     * @param objects copies of files that go with it
-     * @param bytes that are freed
-     * @param moved copies in it that another pack has now
+     * @param objects the number of file copies that are deleted with it
+     * @param bytes the number of bytes that are freed
+     * @param moved the number of copies in it that were moved to another pack
      */
     record Entry(ObjectStorage.Info object, long objects, long bytes, long moved) {}
 
@@ -43,12 +45,16 @@ final class Deletions {
         this.dryRun = dryRun;
     }
 
-    /** An object with so many copies of files. */
+    /**
+     * Queues an object for deletion.
+     *
+     * @param objects the number of file copies in it
+     */
     void add(ObjectStorage.Info object, long objects) throws FsException, IOException {
         add(new Entry(object, objects, object.bytes(), 0));
     }
 
-    /** Control data, which is not reported. */
+    /** Queues an object with control data for deletion. It does not appear in the report. */
     void addUncounted(ObjectStorage.Info object) throws FsException, IOException {
         add(new Entry(object, 0, 0, 0));
     }
@@ -73,7 +79,7 @@ final class Deletions {
         entries.forEach(this::count);
     }
 
-    /** Throws if the decisions so far no longer hold. */
+    /** Throws if the decisions made so far are no longer valid. */
     void check() throws FsException, IOException {
         guard.check();
     }
@@ -116,7 +122,10 @@ final class Deletions {
         }
     }
 
-    /** A volume that went back may make the same contents at the same number and version again. */
+    /**
+     * Returns whether an object was written again since it was listed. A volume that went back to an earlier state may
+     * produce the same contents, inode number and data version, and so the same object name.
+     */
     private boolean isRewritten(ObjectStorage.Info listed) throws IOException {
         ObjectStorage.Info now = store.reusesNames() ? store.storage().info(listed.name()) : null;
         return now != null && now.modifiedSeconds() != listed.modifiedSeconds();

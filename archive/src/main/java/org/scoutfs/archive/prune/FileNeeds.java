@@ -15,14 +15,18 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**
- * What the files of the volume need now. A record counts only in the file that it was written for, so each copy is
- * decided by one file. For copies that were listed before this was made. One thread.
+ * Decides which copies the files of the volume need now. A record is valid only in the file that it was written for, so
+ * one file decides about each copy. Use it only for copies that were listed before this instance was created. Not
+ * thread-safe.
  */
 final class FileNeeds {
-    /** For so long a repair may be about to record a second copy of the same version. */
+    /** How long a second copy of the same data version is kept, because a repair may be about to record it. */
     private static final long REPAIR_SECONDS = 3600;
 
-    /** For so long a copy of an earlier version may become an interim copy. An empty file gets no later one. */
+    /**
+     * How long a copy of an earlier data version is kept, because it may still become an interim copy. An empty file
+     * gets no later copy.
+     */
     private static final long INTERIM_SECONDS = 24 * 3600;
 
     private static final int GROUP = 1024;
@@ -40,7 +44,7 @@ final class FileNeeds {
         NEEDED,
         /** The file is gone, or has another copy. */
         OBSOLETE,
-        /** The file has never had this version: the copy is of another history. */
+        /** The file has never had this data version, so the copy belongs to another history. */
         FOREIGN
     }
 
@@ -65,7 +69,7 @@ final class FileNeeds {
         }
     }
 
-    /** Whether the volume is known to have no such inode any more. */
+    /** Returns true if the inode is known to be gone from the volume; false if it exists or cannot be checked. */
     boolean isRemoved(long ino) throws FsException {
         try {
             return !exists(ino);
@@ -77,7 +81,7 @@ final class FileNeeds {
         }
     }
 
-    /** Also without a name. */
+    /** Returns whether an inode exists, even if it has no name any more. */
     private boolean exists(long ino) throws FsException {
         if (Long.divideUnsigned(ino, GROUP) != groupNumber) {
             group = volume.group(ino);
@@ -93,7 +97,7 @@ final class FileNeeds {
             if (!Volume.isGone(e)) {
                 throw e;
             }
-            // a program may still read a file that has no name, and its records cannot be read
+            // A program may still be reading a file that has no name. The records of such a file cannot be read.
             groupNumber = -1;
             return exists(copy.ino()) ? Verdict.NEEDED : Verdict.OBSOLETE;
         }
@@ -110,7 +114,7 @@ final class FileNeeds {
         if (!state.regular() || Long.compareUnsigned(copy.version(), state.version()) > 0) {
             return Verdict.FOREIGN;
         }
-        // its record or its interim record may be about to be set
+        // An agent may be about to set a record or an interim record for this copy.
         boolean present = copy.version() == state.version() && state.size() > 0;
         boolean recordable = present || now - copy.object().modifiedSeconds() < INTERIM_SECONDS;
         if (recordable && !copy.isSupersededBy(record) && !copy.isSupersededBy(interim)) {
@@ -119,7 +123,8 @@ final class FileNeeds {
         if (record != null && record.version() == copy.version()) {
             return mayReplace(copy, record) ? Verdict.NEEDED : Verdict.OBSOLETE;
         }
-        // the offline blocks have no record here: another store's record, or an administrator, can lead to this copy
+        // The offline blocks have no record for this store, but another store's record or an administrator can still
+        // lead to this copy.
         boolean released = state.offline() > 0
                 && OfflineContents.of(ino, file, state, List.of(store)).version() == copy.version();
         return released ? Verdict.NEEDED : Verdict.OBSOLETE;
@@ -141,15 +146,14 @@ final class FileNeeds {
         if (named == null || !record.object().equals(packed.name())) {
             return false;
         }
-        // If the record does not lead to its contents, a list of moves is lost or damaged, and this may be the only
-        // copy.
+        // If the record does not lead to its contents, a move list is lost or damaged, and this may be the only copy.
         return named.equals(packed.in())
                 || named.isInPack()
                         && (chains.from(named).contains(packed.in())
                                 || !chains.leadsTo(named, StateNeeds.digest(packed.name())));
     }
 
-    /** Whether a repair may be about to put this copy in the place of a record's. Repairs write no packs. */
+    /** Returns whether a repair may be about to replace the recorded copy with this one. Repairs write no packs. */
     private boolean mayReplace(Copy copy, ArchiveRecord record) throws IOException {
         long written = copy.object().modifiedSeconds();
         if (copy.packed() != null || now - written >= REPAIR_SECONDS) {

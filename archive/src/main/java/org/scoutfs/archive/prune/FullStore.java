@@ -8,18 +8,23 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
 /**
- * Makes room in a store in which no new state of the catalog may fit.
+ * Frees space in a store that may be too full for a new state of the catalog.
  *
- * <p>The copy of a removed file normally goes after a state without that file. A directory keeps room for that state,
- * but a bucket with a quota cannot, and an earlier release may have filled a directory. Then the latest state would
- * keep the copies of all removed files for ever. So if a store takes no more contents and no past is to be kept, they
- * are given up at once, each after a {@linkplain GivenUpObjects note} that says so. One thread.
+ * <p>The copy of a removed file is normally deleted only after a state without that file is published. A directory
+ * store reserves room for that state, but a bucket with a quota cannot, and an older version of ScoutFS may have filled
+ * a directory completely. The latest state would then keep the copies of all removed files forever. So if a store
+ * accepts no more contents and no past is to be kept, these copies are deleted at once. A {@linkplain GivenUpObjects
+ * note} is written before each deletion. Not thread-safe.
  */
 final class FullStore {
-    /** Each costs a note. So many make room for a state, after which the others go in the usual way. */
+    /**
+     * The maximum number of objects that one run gives up, since each needs a note. This frees enough room for a state,
+     * after which the rest is pruned normally.
+     */
     private static final int MAX_OBJECTS = 10_000;
     /**
-     * A store that fails now and then is not full. A full one refuses contents each time, and takes an empty object.
+     * The number of test writes that must all fail before the store counts as full. A full store refuses contents every
+     * time but accepts an empty object; a store that fails now and then is not full.
      */
     private static final int PROBES = 8;
 
@@ -45,9 +50,9 @@ final class FullStore {
     }
 
     /**
-     * Decides an object that would stay, and notes it if it is to go.
+     * Returns whether an object that would normally stay is to be deleted, and if so writes the note for it.
      *
-     * @param inos the files whose copies in it are needed
+     * @param inos the files whose copies in the object are needed
      */
     boolean givesUp(ObjectStorage.Info object, List<Long> inos) throws FsException, IOException {
         if (mode == Mode.OFF || objects == MAX_OBJECTS || !areRemoved(inos)) {
@@ -99,13 +104,13 @@ final class FullStore {
     }
 
     private void reportNoRoom() {
-        report.problem("copies of removed files stay, since the latest state of the catalog may name them and "
+        report.problem("copies of removed files stay, since the latest state of the catalog may refer to them and "
                 + store.location()
-                + " takes not even an empty object; if it is full, give it a little more room or quota, and"
+                + " does not accept even an empty object; if it is full, give it a little more room or quota, and"
                 + " prune again");
     }
 
-    /** Is called after the last decision. */
+    /** Reports how many objects were given up. Call it after the last decision. */
     void reportGivenUp() {
         if (objects > 0) {
             report.line("the store is full, so prune " + (dryRun ? "would give up " : "gave up ")

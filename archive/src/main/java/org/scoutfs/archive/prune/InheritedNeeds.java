@@ -14,8 +14,9 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.host.HostClock;
 
 /**
- * What a store keeps for retired stores. All of it stays until the last inherited state is too old. After that only the
- * copies stay that the store's own states know by a record of the retired store. One thread.
+ * Decides what a store must keep for the retired stores whose heir it is. Everything inherited stays until the last
+ * inherited state is too old. After that, a copy stays only if the store's own states refer to it through a record of
+ * the retired store. Not thread-safe.
  */
 final class InheritedNeeds {
     private final ArchiveStore store;
@@ -37,7 +38,7 @@ final class InheritedNeeds {
         }
     }
 
-    /** Takes an inode of a state of the store itself. */
+    /** Keeps the inherited copies that an inode refers to. The inode comes from one of the store's own states. */
     void add(long ino, CatalogInode inode) throws IOException {
         for (Inheritance inherited : expired) {
             ArchiveRecord own = ArchiveRecord.of(ino, inode, store);
@@ -53,7 +54,10 @@ final class InheritedNeeds {
         }
     }
 
-    /** Is called after the last {@link #add}, and before contents are removed. */
+    /**
+     * Removes the inherited catalogs that are too old. Call it after the last {@link #add}, and before contents are
+     * removed.
+     */
     void removeExpired() throws IOException {
         for (Inheritance inherited : expired) {
             if (named.contains(inherited.retired())) {

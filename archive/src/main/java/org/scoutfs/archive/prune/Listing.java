@@ -5,7 +5,7 @@ import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 
-/** The objects that a folder of a storage had at one time, in the order of their names. One thread. */
+/** A snapshot of the objects in folders of a storage, sorted by name. Not thread-safe. */
 public final class Listing implements AutoCloseable {
     private final SortedLines lines;
 
@@ -19,7 +19,10 @@ public final class Listing implements AutoCloseable {
         this.lines = new SortedLines(memoryBytes);
     }
 
-    /** Adds a folder, without names that no storage gives. */
+    /**
+     * Adds the objects of a folder. Skips names with spaces, control or non-ASCII characters, which the archive never
+     * uses.
+     */
     public void add(ObjectStorage storage, String folder) throws IOException {
         storage.forEach(folder, object -> {
             if (object.name().chars().allMatch(c -> c > ' ' && c <= '~')) {
@@ -42,7 +45,7 @@ public final class Listing implements AutoCloseable {
         return new Names(lines.cursor());
     }
 
-    /** Names of objects, which are asked for in their order. */
+    /** Checks whether names are in the listing. The names must be queried in sorted order. */
     record Names(SortedLines.Cursor cursor) {
         boolean contains(String name) throws IOException {
             return cursor.seek(name + " ");

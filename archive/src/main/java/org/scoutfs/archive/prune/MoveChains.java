@@ -18,7 +18,10 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
 
-/** Follows the lists of {@link MovedObjects}, and remembers those that were read last. One thread. */
+/**
+ * Follows the move lists of {@link MovedObjects} from pack to pack, and caches the lists that were read last. Not
+ * thread-safe.
+ */
 final class MoveChains {
     private static final int MAX_LISTS = 32;
     private static final int MAX_INDEXES = 8;
@@ -27,7 +30,8 @@ final class MoveChains {
     private final SequencedMap<String, Pack> packs = new LinkedHashMap<>(MAX_LISTS, 0.75f, true);
 
     /**
-     * For packs that contents have moved to: the first digits of the digest at each place. Empty if there is no index.
+     * The cached indexes of packs that contents have moved to: the first digits of the digest at each location. The map
+     * of a pack without an index is empty.
      */
     private final SequencedMap<String, Map<CopyLocation.Part, String>> indexes =
             new LinkedHashMap<>(MAX_INDEXES, 0.75f, true);
@@ -54,17 +58,20 @@ final class MoveChains {
         try {
             return store.moved().read(pack);
         } catch (ObjectException e) {
-            // its contents then count as lost, and all their copies stay
+            // The pack's contents then count as lost, so all their copies stay.
             return new TreeMap<>();
         }
     }
 
-    /** Where the objects of a pack went, by their offsets. */
+    /** Returns the new locations of a pack's moved objects, keyed by their old offsets. */
     SortedMap<Long, CopyLocation.Part> list(String pack) throws IOException {
         return pack(pack).moved;
     }
 
-    /** A place and all that follow it. After a killed prune, more than one of them exists. */
+    /**
+     * Returns a location and all locations that its contents were moved to afterwards. After a killed prune, more than
+     * one of them may exist.
+     */
     List<CopyLocation.Part> from(CopyLocation.Part first) throws IOException {
         List<CopyLocation.Part> chain = new ArrayList<>();
         for (CopyLocation.Part part = first;
@@ -75,7 +82,7 @@ final class MoveChains {
         return chain;
     }
 
-    /** Whether a reader that begins at a place finds a pack. */
+    /** Returns whether following the moves from a location leads to a pack that exists. */
     boolean leadsToPack(CopyLocation.Part first) throws IOException {
         for (CopyLocation.Part part : from(first)) {
             if (pack(part.object()).info != null) {
@@ -86,10 +93,10 @@ final class MoveChains {
     }
 
     /**
-     * Whether a reader that begins at a place finds certain contents. A damaged list may lead to a pack, but to other
-     * bytes in it: the pack's index shows that.
+     * Returns whether following the moves from a location leads to the expected contents. A damaged move list may point
+     * to the wrong bytes of a pack, which the pack's index reveals.
      *
-     * @param digest of the contents, as {@link StateNeeds#digest} has it
+     * @param digest the digest of the contents, as {@link StateNeeds#digest} returns it
      */
     boolean leadsTo(CopyLocation.Part first, String digest) throws IOException {
         for (CopyLocation.Part part : from(first)) {
@@ -112,7 +119,7 @@ final class MoveChains {
             PackIndex.read(store.storage(), pack)
                     .forEach(place -> index.put(Objects.requireNonNull(place.in()), StateNeeds.digest(place.name())));
         } catch (IOException e) {
-            // The sweep reports such a pack. Nothing speaks against the list.
+            // The sweep reports a pack whose index cannot be read. Here the move list is assumed to be right.
             store.checkPresent();
         }
         indexes.put(pack.name(), index);
@@ -122,7 +129,7 @@ final class MoveChains {
         return index;
     }
 
-    /** After packs or lists have changed. */
+    /** Clears the caches. Call it after packs or move lists have changed. */
     void forget() {
         packs.clear();
         indexes.clear();

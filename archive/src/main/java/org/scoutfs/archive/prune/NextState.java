@@ -15,15 +15,19 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 
 /**
- * What a state may name that is not published yet.
+ * Protects the copies that the next, still unpublished state of the catalog may refer to.
  *
- * <p>An agent reads the volume and finds a record. The file gets a newer record, or is removed. Prune finds the copy
- * needed by nothing, and deletes it. Then the agent publishes its state. The same goes for an interim copy that only
- * the state will name. So beside an agent, a copy goes only when the latest state shows that it was obsolete already:
- * no later state can name it then. Without an agent all may go, as long as none has started since. One thread.
+ * <p>It prevents this race: an agent reads a file's record. The file gets a newer record, or is removed. Prune finds
+ * that nothing needs the copy, and deletes it. Then the agent publishes its state with the old record. The same can
+ * happen to an interim copy that only the state will refer to. So while an agent runs, a copy is deleted only if the
+ * latest state shows that it was already obsolete, because no later state can refer to it then. If no agent runs, all
+ * obsolete copies may be deleted, as long as none starts meanwhile. Not thread-safe.
  */
 final class NextState {
-    /** An agent that has published nothing about a copy for so long keeps no catalog, unless it says that it does. */
+    /**
+     * If an agent has published no state about a copy within this time, it is assumed to keep no catalog, unless its
+     * status says that it does.
+     */
     private static final long MAX_DELAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private final ArchiveStore store;
@@ -34,12 +38,12 @@ final class NextState {
     private final int firstState;
     private final long now;
 
-    /** What was decided without an agent no longer holds. */
+    /** An agent has started, so the decisions that assumed no agent are no longer valid. */
     static final class AgentStartedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** @param besideAgent whether one had the lock of the store before the states were listed */
+    /** @param besideAgent whether an agent held the lock of the store before the states were listed */
     NextState(ArchiveStore store, Catalog catalog, @Nullable LatestState latest, boolean besideAgent, long now)
             throws IOException {
         this.store = store;
@@ -54,15 +58,16 @@ final class NextState {
         this.now = now;
     }
 
-    /** The state that it follows; null if the present history has none yet. */
+    /** Returns the state that the next state will follow; null if the current history has none yet. */
     @Nullable
     LatestState base() {
         return latest != null && latest.state().number() >= firstState ? latest : null;
     }
 
     /**
-     * Whether an inode is known to be no regular file, so that a copy with its number is of an earlier history. Not
-     * from the first history: there an earlier release may have mixed several.
+     * Returns whether an inode is known not to be a regular file, so that a copy with its number belongs to an earlier
+     * history. Always false in the first history, in which an older version of ScoutFS may have mixed several
+     * histories.
      */
     boolean isNoFile(long ino) throws FsException, IOException {
         LatestState base = firstState > 0 ? base() : null;
@@ -70,7 +75,11 @@ final class NextState {
         return inode != null && !Modes.isRegular(inode.item().mode());
     }
 
-    /** @param copy is obsolete in the volume, and the latest state does not name it */
+    /**
+     * Returns whether the next state may refer to a copy.
+     *
+     * @param copy a copy that is obsolete in the volume, and that the latest state does not refer to
+     */
     boolean mayName(Copy copy) throws FsException, IOException {
         if (!besideAgent) {
             return false;
@@ -79,12 +88,12 @@ final class NextState {
         long written = copy.object().modifiedSeconds();
         boolean recent = keepsCatalog || now - written < MAX_DELAY_SECONDS;
         if (base == null) {
-            // the first state of a history has old records, too
+            // The first state of a history contains old records, too.
             return recent || latest != null;
         }
         CatalogInode inode = base.inode(copy.ino());
         if (inode == null) {
-            // removed before that state, or made after it
+            // The file was removed before the base state, or created after it.
             return recent && written >= base.readAfterSeconds() && !base.wasMade(copy.ino());
         }
         return recent
@@ -92,9 +101,12 @@ final class NextState {
                 && !copy.isSupersededBy(ArchiveRecord.interim(copy.ino(), inode, store));
     }
 
-    /** Called after decisions, and before the deletions that follow from them. */
+    /**
+     * Throws if an agent has started since prune assumed that none runs. Call it after the decisions, and before the
+     * deletions that follow from them.
+     */
     void confirm() throws IOException {
-        // in this order: an agent publishes before it gives up the lock
+        // The lock is checked first, because an agent publishes its state before it unlocks the store.
         if (!besideAgent
                 && (store.isLocked() || !Objects.equals(catalog.latest(), latest == null ? null : latest.state()))) {
             throw new AgentStartedException();

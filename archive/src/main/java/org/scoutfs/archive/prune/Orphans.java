@@ -12,10 +12,16 @@ import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.ReadTimes;
 import org.scoutfs.error.FsException;
 
-/** Finds the control data of objects that are gone, and what killed writers have left. One thread. */
+/**
+ * Removes the control data of deleted objects, and the temporary objects that killed writers have left. Not
+ * thread-safe.
+ */
 final class Orphans {
     private static final String TEMPORARIES = "tmp/";
-    /** For so long an agent may be about to publish a state that names an object which was given up. */
+    /**
+     * The minimum time for which the note about a given-up object stays, because an agent may still publish a state
+     * that refers to the object.
+     */
     private static final long GIVEN_UP_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final Pattern FOLDER = Pattern.compile("objects/\\p{XDigit}+/\\p{XDigit}+");
@@ -30,7 +36,11 @@ final class Orphans {
         this.memoryBytes = memoryBytes;
     }
 
-    /** @param cutOff those with a later time stay */
+    /**
+     * Removes old temporary objects.
+     *
+     * @param cutOff a Unix time; objects that were modified later stay
+     */
     void removeTemporaries(long cutOff) throws FsException, IOException {
         forEach(TEMPORARIES, object -> {
             if (object.modifiedSeconds() <= cutOff) {
@@ -40,8 +50,8 @@ final class Orphans {
     }
 
     /**
-     * A table is written after its object, and removed after it: a cold pack is never without its index. The times of
-     * verification go likewise.
+     * Removes the tables and verification times of objects that are gone. A table is written after its object and
+     * removed after it, so that a cold pack never loses its index.
      */
     void removeTables() throws FsException, IOException {
         try (Listing contents = new Listing(memoryBytes)) {
@@ -59,7 +69,10 @@ final class Orphans {
         }
     }
 
-    /** Records go on naming a pack whose contents have moved. */
+    /**
+     * Removes the verification times of objects that are gone. Those of a pack whose contents have moved stay, because
+     * records still refer to that pack.
+     */
     private void removeReadTimes(Listing.Names present) throws FsException, IOException {
         forEach(ReadTimes.PREFIX, list -> {
             String name = list.name().substring(ReadTimes.PREFIX.length());
@@ -72,7 +85,10 @@ final class Orphans {
         });
     }
 
-    /** Lists that lead to no pack. One that a state needs stays all the same: its pack may be put back from a copy. */
+    /**
+     * Removes the move lists that lead to no pack. A list that a state needs stays anyway, because its pack may be put
+     * back from a backup.
+     */
     void removeMoveLists(StateNeeds states, MoveChains chains) throws FsException, IOException {
         chains.forget();
         StateNeeds.Cursor named = states.cursor();
@@ -84,7 +100,7 @@ final class Orphans {
         });
     }
 
-    /** The note about an object that was given up stays as long as a state names that object. */
+    /** Removes the notes about given-up objects. A note stays as long as a state refers to its object. */
     void removeGivenUpNotes(StateNeeds states, long now) throws FsException, IOException {
         StateNeeds.Cursor named = states.cursor();
         for (Map.Entry<String, ObjectStorage.Info> note :

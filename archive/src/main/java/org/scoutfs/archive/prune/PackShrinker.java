@@ -22,13 +22,13 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * Copies what is needed of packs that are mostly dead, and of many small ones, into fuller packs. Then the old ones are
- * deleted. One thread.
+ * Frees the unused space in packs. It copies the objects that are still needed from mostly obsolete packs, and from
+ * many small packs, into fuller packs, and then deletes the old ones. Not thread-safe.
  */
 final class PackShrinker {
     /**
-     * So many small packs with about as many objects become one. A pack is not merged with much smaller ones: each move
-     * costs a reader another request.
+     * The number of small packs with similar object counts that are merged into one. A pack is not merged with much
+     * smaller ones, because each move costs a reader another request.
      */
     static final int SMALL_PACKS = 16;
 
@@ -40,10 +40,12 @@ final class PackShrinker {
     private final long now;
     private final boolean dryRun;
 
-    /** Small packs, by the number of hexadecimal digits of their count of objects. */
+    /**
+     * Small packs that wait to be merged, grouped by the number of hexadecimal digits in their count of needed objects.
+     */
     private final Map<Integer, List<Pack>> small = new HashMap<>();
 
-    /** The packs that become the next new one. */
+    /** The packs whose needed objects go into the next new pack. */
     private final List<Pack> group = new ArrayList<>();
 
     private long groupBytes;
@@ -58,10 +60,10 @@ final class PackShrinker {
     }
 
     /**
-     * A pack of which something is needed.
+     * A pack that holds at least one needed object.
      *
-     * @param objects how many it has in all
-     * @param bytes of all of them
+     * @param objects the total number of objects in it
+     * @param bytes the total size of these objects
      */
     record Pack(ObjectStorage.Info info, List<CopyLocation> needed, int objects, long bytes) {
         Deletions.Entry deletion() {
@@ -70,7 +72,7 @@ final class PackShrinker {
         }
     }
 
-    /** @param allowed whether no other prune can run */
+    /** @param allowed whether packs may be shrunk; true only if no other prune can run */
     PackShrinker(ArchiveStore store, Deletions deletions, Report report, long now, boolean dryRun, boolean allowed) {
         this.store = store;
         this.deletions = deletions;
@@ -88,11 +90,15 @@ final class PackShrinker {
         return places.stream().mapToLong(place -> part(place).bytes()).sum();
     }
 
-    /** @param hasMoved whether a prune was killed after it had written the pack's list of moves */
+    /**
+     * Queues a pack for shrinking if it is mostly obsolete, or for merging if it is small.
+     *
+     * @param hasMoved whether a prune was killed after it had written the pack's move list
+     */
     void offer(Pack pack, boolean hasMoved) throws FsException, IOException {
         if (hasMoved && isOn() && isCopied(pack)) {
             deletions.add(pack.deletion());
-            // before the copy can move on
+            // Delete the old pack now, before the new copy can be moved again.
             deletions.flush();
         } else if (hasMoved || bytes(pack.needed) < pack.bytes / 2) {
             add(pack);
@@ -114,8 +120,8 @@ final class PackShrinker {
             mode = Mode.ON;
             for (AgentStatuses.Status status : store.statuses().list()) {
                 if (status.mayStillRun(now) && !status.knows(ArchiveStore.MOVES_VERSION)) {
-                    report.line("packs are not repacked: the agent " + status.agent() + " is of an earlier release and"
-                            + " would not find their contents; upgrade it, and prune again an hour later");
+                    report.line("packs are not shrunk: the agent " + status.agent() + " is of an earlier release and"
+                            + " would not find the moved contents; upgrade it, and prune again an hour later");
                     mode = Mode.OFF;
                     break;
                 }
@@ -153,7 +159,7 @@ final class PackShrinker {
         groupObjects += pack.needed.size();
     }
 
-    /** Repacks what is due. */
+    /** Moves the needed objects of the queued packs into one new pack, and deletes the old packs. */
     void finish() throws FsException, IOException {
         List<Pack> packs = List.copyOf(group);
         group.clear();
@@ -162,7 +168,7 @@ final class PackShrinker {
         if (packs.isEmpty() || !isOn()) {
             return;
         }
-        // first what frees space without needing any
+        // Pending deletions come first, because they free space without needing any.
         deletions.flush();
         for (Pack pack : dryRun ? announce(packs) : move(packs)) {
             deletions.add(pack.deletion());
@@ -180,10 +186,14 @@ final class PackShrinker {
 
     private String raising() {
         return " the store " + store.location() + " to version " + ArchiveStore.MOVES_VERSION
-                + " for repacking: earlier releases refuse it then";
+                + " in order to shrink packs; older versions of ScoutFS refuse such a store";
     }
 
-    /** @return the packs that can be deleted */
+    /**
+     * Copies the needed objects of packs into a new pack, verifies it, and writes the move lists.
+     *
+     * @return the old packs that can be deleted
+     */
     private List<Pack> move(List<Pack> packs) throws FsException, IOException {
         List<Pack> copied = new ArrayList<>();
         List<CopyLocation> places = new ArrayList<>();
@@ -196,7 +206,7 @@ final class PackShrinker {
             store.checkPresent();
             mode = Mode.OFF;
             report.problem(
-                    "packs are not repacked, since a new one could not be written and read back: " + Reason.of(e));
+                    "packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
             if (!places.isEmpty()) {
                 store.storage().delete(List.of(places.getFirst().object()));
             }
@@ -205,9 +215,13 @@ final class PackShrinker {
         return copied.isEmpty() ? copied : writeLists(copied, places);
     }
 
-    /** @return the packs that can be deleted */
+    /**
+     * Writes the move list of each copied pack, and reads it back.
+     *
+     * @return the old packs that can be deleted
+     */
     private List<Pack> writeLists(List<Pack> copied, List<CopyLocation> places) throws FsException, IOException {
-        // another prune that has taken over may have written these lists, and removed the new pack
+        // Another prune may have taken over, written these lists, and removed the new pack.
         deletions.check();
         if (store.version() < ArchiveStore.MOVES_VERSION) {
             store.raiseVersion(ArchiveStore.MOVES_VERSION);
@@ -235,12 +249,12 @@ final class PackShrinker {
             return listed;
         } catch (RejectedObjectException e) {
             mode = Mode.OFF;
-            report.problem("packs are not repacked: " + e.getMessage());
+            report.problem("packs are not shrunk: " + e.getMessage());
             return List.of();
         }
     }
 
-    /** Leaves out the packs that cannot be read. */
+    /** Writes the needed objects of packs into a new pack. Skips the packs that cannot be read. */
     private void write(List<Pack> packs, List<Pack> copied, List<CopyLocation> places) throws IOException {
         try (PackWriter writer = store.newFullerPack(now)) {
             for (Pack pack : packs) {
@@ -258,16 +272,16 @@ final class PackShrinker {
         }
     }
 
-    /** None if one of them cannot be read. */
+    /** Returns the needed objects of a pack; an empty list if any of them cannot be read. */
     private List<PackWriter.Encoded> read(Pack pack) throws IOException {
         try {
             return SmallObjects.readExactly(store.storage(), pack.needed);
         } catch (ColdObjectException e) {
-            // some classes do not show in a listing
+            // A listing does not show for all storage classes that an object is cold.
             return List.of();
         } catch (IOException e) {
             store.checkPresent();
-            report.problem(report.where(pack.info.name()) + " is not repacked: " + Reason.of(e)
+            report.problem(report.where(pack.info.name()) + " is not shrunk, since it cannot be read: " + Reason.of(e)
                     + "; 'scoutfs archive verify' finds the files");
             return List.of();
         }

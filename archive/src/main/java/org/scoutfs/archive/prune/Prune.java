@@ -26,9 +26,9 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
-/** One run of {@code scoutfs archive prune} over one store. One thread. */
+/** One run of {@code scoutfs archive prune} on one store. Not thread-safe. */
 public final class Prune {
-    /** Of each of the up to six sets that are sorted at a time. */
+    /** The memory for each sorted set. Up to six such sets exist at a time. */
     private static final long MEMORY_BYTES = 24 << 20;
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss xx", Locale.ROOT);
@@ -43,17 +43,17 @@ public final class Prune {
     private final Sweeper sweeper;
 
     /**
-     * What was done, or would be.
+     * What a prune did or, in a dry run, would do.
      *
-     * @param objects copies of files that were removed; a pack without an index counts as one
-     * @param bytes that they had
-     * @param states of the catalog that were removed
-     * @param kept copies that stay; those in young packs are not counted
-     * @param moved copies that went into fuller packs
-     * @param problems damaged or unreadable objects, states and files
+     * @param objects the number of file copies that were removed; a pack without an index counts as one
+     * @param bytes the size of the removed copies
+     * @param states the number of catalog states that were removed
+     * @param kept the number of copies that stay, without those in recently written packs
+     * @param moved the number of copies that were moved into fuller packs
+     * @param problems the number of damaged or unreadable objects, states and files
      */
     public record Result(long objects, long bytes, int states, long kept, long moved, long problems) {
-        /** One line. */
+        /** Returns the result as one line of text. */
         public String summary(boolean dryRun) {
             return (dryRun ? "would remove " : "removed ") + objects + " objects, " + bytes + " bytes; kept " + kept
                     + (moved == 0 ? "" : (dryRun ? "; would move " : "; moved ") + moved + " into fuller packs")
@@ -65,7 +65,7 @@ public final class Prune {
         this(volume, store, host, log, options, MEMORY_BYTES);
     }
 
-    /** @param memoryBytes for each set that is sorted; the rest is in temporary files */
+    /** @param memoryBytes the memory for each sorted set; whatever does not fit goes into temporary files */
     public Prune(Volume volume, ArchiveStore store, Host host, AgentLog log, PruneOptions options, long memoryBytes) {
         this.volume = volume;
         this.store = store;
@@ -78,10 +78,10 @@ public final class Prune {
     }
 
     /**
-     * Prints all but the {@linkplain Result#summary summary}.
+     * Prunes the store, and prints everything except the {@linkplain Result#summary summary}.
      *
-     * @throws FsException EPERM if the store is another volume's, ESTALE if it follows another history of this one,
-     *     EBUSY if another prune runs
+     * @throws FsException EPERM if the store belongs to another volume, ESTALE if it follows another history of this
+     *     volume, EBUSY if another prune is running
      * @throws IOException if the store does not answer
      */
     public Result run() throws FsException, IOException {
@@ -103,7 +103,7 @@ public final class Prune {
     }
 
     private void checkVolume() throws FsException, IOException {
-        // what was seen to be changed or removed stays so
+        // The sync makes the changes and removals that prune has seen permanent.
         volume.sync();
         store.checkPresent();
         store.checkOwner();
@@ -116,7 +116,10 @@ public final class Prune {
         }
     }
 
-    /** The time of the store's clock; of a store that takes no object, the latest time that it is known to have had. */
+    /**
+     * Returns the time of the store's clock. If the store accepts no object, returns the latest modification time of
+     * its objects instead.
+     */
     private long storeSeconds() throws IOException {
         OptionalLong now = store.clockSeconds();
         if (now.isPresent()) {
@@ -149,7 +152,7 @@ public final class Prune {
     private void removeContents(CatalogPruner states, PruneLock lock, long now, boolean besideAgent)
             throws FsException, IOException, CatalogPruner.DamagedStateException {
         boolean alone = options.dryRun() || lock.isTaken();
-        // without the lock, all that a later prune writes has to count as young
+        // Without the lock, everything that a later prune writes must count as too young to remove.
         long cutOff = now - Math.max(options.minAgeSeconds(), alone ? 0 : 1);
         try (StateNeeds needs = new StateNeeds(store, memoryBytes);
                 Listing contents = new Listing(memoryBytes);
@@ -178,11 +181,11 @@ public final class Prune {
             };
             Deletions deletions = new Deletions(store, report, guard, options.dryRun());
             FileNeeds files = new FileNeeds(volume, store, chains, report, now);
-            PackShrinker repacker = new PackShrinker(store, deletions, report, now, options.dryRun(), alone);
+            PackShrinker shrinker = new PackShrinker(store, deletions, report, now, options.dryRun(), alone);
             try (UnindexedPacks unindexed = new UnindexedPacks(volume, store, chains, next.base(), memoryBytes)) {
                 FullStore full = new FullStore(store, files, report, options);
                 Sweep sweep = new Sweep(
-                        store, contents, lists, needs, files, next, unindexed, deletions, repacker, full, report);
+                        store, contents, lists, needs, files, next, unindexed, deletions, shrinker, full, report);
                 sweeper.sweep(new Sweeper.Job(
                         store, sweep, report, cutOff, besideAgent ? now : 0, options.dryRun(), memoryBytes));
             }
@@ -200,11 +203,11 @@ public final class Prune {
     private void reportDamage(CatalogPruner.DamagedStateException damage) throws IOException {
         store.checkPresent();
         report.problem("no contents are removed: the state of " + time(damage.unixSeconds())
-                + " cannot be read, so what it needs is unknown (" + damage.getMessage() + "). "
+                + " cannot be read, so it is unknown which copies it needs (" + damage.getMessage() + "). "
                 + (damage.isLatest() ? "Let an agent run, which writes a complete new state. " : "")
-                + "Prune goes on when the damaged state is older than --keep-states");
+                + "Prune removes contents again once the damaged state is older than --keep-states");
         if (damage.isLatest() && !options.dryRun()) {
-            // or all later states would share the damaged segment
+            // Without a rebuild, all later states would share the damaged segment.
             catalog.requestRebuild();
         }
     }

@@ -8,7 +8,10 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Keeps a second prune away, which would take a new pack for garbage until its list of moves is written. */
+/**
+ * Keeps a second prune from running. It would treat a new pack as garbage as long as the move list that leads to it is
+ * not written.
+ */
 public final class PruneLock implements AutoCloseable {
     public static final String NAME = "prune-lock";
 
@@ -20,12 +23,15 @@ public final class PruneLock implements AutoCloseable {
         this.held = held;
     }
 
-    /** For a dry run. */
+    /** Returns a lock that is not taken, as for a dry run. */
     static PruneLock none(ArchiveStore store) {
         return new PruneLock(store, null);
     }
 
-    /** A full store may have no room for the lock, and needs prune most: the result is not {@link #isTaken} then. */
+    /**
+     * Takes the lock. A full store may have no room for the lock but needs pruning most, so it gets a result for which
+     * {@link #isTaken} is false.
+     */
     static PruneLock take(ArchiveStore store, Report report) throws FsException, IOException {
         ObjectStorage.Held held;
         try {
@@ -33,7 +39,7 @@ public final class PruneLock implements AutoCloseable {
         } catch (IOException e) {
             store.checkPresent();
             if (!store.storage().isLocked(NAME)) {
-                report.line("packs are not repacked, since nothing can be written to the store: " + Reason.of(e));
+                report.line("packs are not shrunk, since nothing can be written to the store: " + Reason.of(e));
                 return none(store);
             }
             held = null;
@@ -41,7 +47,8 @@ public final class PruneLock implements AutoCloseable {
         if (held == null) {
             throw new FsException(
                     Errno.EBUSY,
-                    "another prune works on the store " + store.location() + ", or a retire: wait until it has ended");
+                    "another prune works on the store " + store.location()
+                            + ", or 'archive store retire' does: wait until it has ended");
         }
         return new PruneLock(store, held);
     }
@@ -50,7 +57,11 @@ public final class PruneLock implements AutoCloseable {
         return held != null;
     }
 
-    /** @throws IOException if another prune may run */
+    /**
+     * Checks that no other prune has taken over the store.
+     *
+     * @throws IOException if another prune may be running
+     */
     void check() throws IOException {
         if (held == null ? store.storage().isLocked(NAME) : !held.isHeld()) {
             throw new IOException(

@@ -3,7 +3,7 @@ package org.scoutfs.archive.prune;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.error.Counted;
 
-/** Counts what a prune does, and prints it. One thread. */
+/** Counts what a prune does, and prints it. Not thread-safe. */
 public final class Report {
     private final AgentLog log;
     private final String location;
@@ -21,7 +21,7 @@ public final class Report {
         this.dryRun = dryRun;
     }
 
-    /** For messages. */
+    /** Returns the full name of an object, with the store's location, for use in messages. */
     public String where(String object) {
         return location + "/" + object;
     }
@@ -30,7 +30,7 @@ public final class Report {
         log.plain(text);
     }
 
-    /** Something stays because of a failure. */
+    /** Reports and counts a failure that keeps something from being removed. */
     public void problem(String text) {
         problems++;
         log.problem(text);
@@ -41,7 +41,7 @@ public final class Report {
         log.progress("kept " + Counted.of(kept, "object") + ", removed " + objects);
     }
 
-    /** All objects are decided once more. */
+    /** Resets the count of kept copies, because all objects are about to be checked again. */
     void restart() {
         kept = 0;
     }
@@ -56,7 +56,7 @@ public final class Report {
         }
     }
 
-    /** Copies in an archive on tape, which repack leaves out from now on. */
+    /** Counts copies in a tar file on tape that were noted as obsolete. A repack leaves them out from now on. */
     public void noted(String archive, long copies, long copyBytes) {
         objects += copies;
         bytes += copyBytes;

@@ -14,21 +14,27 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.catalog.CatalogInode;
 
-/** The places that the kept states of the catalog name, and those that their contents have moved to. One thread. */
+/**
+ * The locations that the kept states of the catalog refer to, and the locations that their contents have moved to. Not
+ * thread-safe.
+ */
 final class StateNeeds implements AutoCloseable {
     private static final int MAX_LOST = 100_000;
     private static final int DIGEST_DIGITS = 16;
 
     private final ArchiveStore store;
 
-    /** Lines {@code OBJECT OFFSET DIGEST}. The space sorts before all characters of names. */
+    /**
+     * The locations that states refer to, as lines {@code OBJECT OFFSET DIGEST}. The space sorts before all characters
+     * of names.
+     */
     private final SortedLines named;
 
     private final SortedLines moved;
 
     /**
-     * Digests of contents whose place does not lead to them. Its list may be damaged, and another pack have the only
-     * copy.
+     * The digests of contents that are not found at their recorded location. A move list may be damaged, so another
+     * pack may hold the only copy.
      */
     private final Set<String> lost = new HashSet<>();
 
@@ -54,12 +60,15 @@ final class StateNeeds implements AutoCloseable {
         return object + " " + HexFormat.of().toHexDigits(offset) + " ";
     }
 
-    /** Returns enough of the digest of some contents to tell them from others. */
+    /** Returns a prefix of an object's digest that is long enough to identify its contents. */
     static String digest(ObjectName name) {
         return name.digest().substring(0, DIGEST_DIGITS);
     }
 
-    /** Called once, after the last {@link #add}. */
+    /**
+     * Adds the locations that needed contents have moved to, and notes the contents that are not found. Call it once,
+     * after the last {@link #add}.
+     */
     void followMoves(Listing contents, Listing lists, MoveChains chains) throws IOException {
         Listing.Names packs = contents.names();
         Listing.Names listed = lists.names();
@@ -81,7 +90,7 @@ final class StateNeeds implements AutoCloseable {
         }
     }
 
-    /** Whether any copy of some contents may be the only one that a state has. */
+    /** Returns whether a state needs these contents but does not lead to them, so that any copy may be the only one. */
     boolean isLost(ObjectName name) {
         return lost.size() >= MAX_LOST || lost.contains(digest(name));
     }
@@ -94,9 +103,9 @@ final class StateNeeds implements AutoCloseable {
         return new Cursor(named.cursor(), moved.cursor());
     }
 
-    /** Is asked in the order of names and offsets. */
+    /** Checks whether states need a location. Locations must be queried in the order of their names and offsets. */
     record Cursor(SortedLines.Cursor named, SortedLines.Cursor moved) {
-        /** Whether anything in an object is needed. */
+        /** Returns whether a state needs any part of an object. */
         boolean needs(String object) throws IOException {
             return named.seek(object + " ") || moved.seek(object + " ");
         }

@@ -21,7 +21,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Decides each object with contents, in the order of their names. One thread. */
+/** Decides for each object with file contents whether it stays, in the order of the objects' names. Not thread-safe. */
 public final class Sweep {
     private static final Pattern PACK =
             Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
@@ -40,7 +40,7 @@ public final class Sweep {
     private final FullStore full;
     private final Report report;
 
-    /** Copies that stay only for the agent's next state. */
+    /** The number of copies that stay only because the agent's next state may need them. */
     private long waiting;
 
     Sweep(
@@ -70,7 +70,11 @@ public final class Sweep {
         this.report = report;
     }
 
-    /** @param cutOff objects with a later time stay */
+    /**
+     * Deletes the objects that nothing needs, and shrinks packs.
+     *
+     * @param cutOff a Unix time; objects that were modified later stay
+     */
     void run(long cutOff) throws FsException, IOException {
         Listing.Names moved = lists.names();
         contents.forEach(object -> {
@@ -103,17 +107,20 @@ public final class Sweep {
         }
     }
 
-    /** For another {@link Sweeper}, which asks in the order of the {@linkplain #key keys} of the places. */
+    /**
+     * Returns whether a state or a file needs a copy. This is for other {@link Sweeper}s, which must ask in the order
+     * of the locations' {@linkplain #key keys}.
+     */
     public boolean needs(CopyLocation.Part place, Copy copy) throws FsException, IOException {
         return named.needs(place) || isNeeded(copy);
     }
 
-    /** Returns a text with a space at its end, by which places are sorted. */
+    /** Returns the sort key of a location. It ends with a space. */
     public static String key(CopyLocation.Part place) {
         return StateNeeds.key(place.object(), place.offset());
     }
 
-    /** Throws if the decisions so far no longer hold. */
+    /** Throws if the decisions made so far are no longer valid. */
     public void confirm() throws FsException, IOException {
         deletions.check();
     }
@@ -126,7 +133,7 @@ public final class Sweep {
     }
 
     private boolean isNeeded(Copy copy) throws FsException, IOException {
-        // opening a FIFO would wait
+        // Checked first, because opening a FIFO would block.
         if (next.isNoFile(copy.ino())) {
             return false;
         }
@@ -164,14 +171,17 @@ public final class Sweep {
         }
     }
 
-    /** No reader of contents whose list of moves is lost would find the note about this pack. */
+    /**
+     * Returns whether a full store gives up this pack. Never if the move list for some of its contents is lost, because
+     * their readers would not find the note about the pack.
+     */
     private boolean givesUp(ObjectStorage.Info pack, List<CopyLocation> needed) throws FsException, IOException {
         return needed.stream().noneMatch(place -> states.isLost(place.name()))
                 && full.givesUp(
                         pack, needed.stream().map(place -> place.name().ino()).toList());
     }
 
-    /** Null if there is none; the pack is decided then. */
+    /** Returns the index of a pack. If it cannot be read, keeps or deletes the pack as a whole and returns null. */
     private @Nullable List<CopyLocation> index(ObjectStorage.Info pack) throws FsException, IOException {
         try {
             return PackIndex.read(store.storage(), pack);
@@ -187,8 +197,11 @@ public final class Sweep {
 
     private void withoutIndex(ObjectStorage.Info pack, ObjectException failure) throws FsException, IOException {
         boolean needed = named.needs(pack.name());
-        String why =
-                needed ? "" : states.hasLost() ? "contents whose place is lost may be in it" : unindexed.whyKeep(pack);
+        String why = needed
+                ? ""
+                : states.hasLost()
+                        ? "it may hold contents that are missing from their recorded location"
+                        : unindexed.whyKeep(pack);
         if (!needed && why.isEmpty()) {
             deletions.add(pack, 1);
             return;

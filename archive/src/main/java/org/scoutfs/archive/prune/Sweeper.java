@@ -4,9 +4,9 @@ import java.io.IOException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 
-/** How a store gets rid of the copies that nothing needs. */
+/** Removes the copies that nothing needs from one kind of store. */
 public interface Sweeper {
-    /** The way of directories and buckets: objects are deleted. */
+    /** The sweeper for directories and buckets, which deletes the objects. */
     Sweeper OBJECTS = new Sweeper() {
         @Override
         public void sweep(Job job) throws FsException, IOException {
@@ -16,18 +16,18 @@ public interface Sweeper {
         @Override
         public String remark(ArchiveStore store, Prune.Result result, PruneOptions options) throws IOException {
             return result.objects() == 0 && options.keepStatesSeconds() > 0 && store.isFull()
-                    ? "the store is full, and all its contents are young or needed; with --min-age 0 and --keep-states"
+                    ? "the store is full, and all its contents are recent or needed; with --min-age 0 and --keep-states"
                             + " 0 prune gives up the past, and removes the copies of all removed files"
                     : "";
         }
     };
 
     /**
-     * One sweep of a store.
+     * The parameters of one sweep of a store.
      *
-     * @param cutOff copies with a later time stay
-     * @param writingSeconds the present time if an agent may be writing; else 0
-     * @param memoryBytes for each set that is sorted
+     * @param cutOff a Unix time; copies that were written later stay
+     * @param writingSeconds the current time if an agent may be writing; else 0
+     * @param memoryBytes the memory for each sorted set
      */
     record Job(
             ArchiveStore store,
@@ -40,6 +40,6 @@ public interface Sweeper {
 
     void sweep(Job job) throws FsException, IOException;
 
-    /** Returns what the administrator has to know of a result; empty if there is nothing. */
+    /** Returns a remark on a result for the administrator; empty if there is none. */
     String remark(ArchiveStore store, Prune.Result result, PruneOptions options) throws IOException;
 }

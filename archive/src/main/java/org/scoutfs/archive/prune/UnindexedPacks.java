@@ -16,14 +16,15 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Decides packs whose index cannot be read, by the records of all files: cold packs of earlier releases, and damaged
- * ones. The volume is read once, and only if no state needs such a pack. One thread.
+ * Decides whether a pack without a readable index is needed, by reading the records of all files. These are damaged
+ * packs, and cold packs that an older version of ScoutFS wrote. The volume is read at most once, and only if there is
+ * such a pack that no state needs. Not thread-safe.
  *
- * <p>The change index leaves out files that are being written, and the latest state those without a name. So the
- * records of both count, and no file may be without a name.
+ * <p>The change index leaves out files that are being written, and the latest state leaves out files without a name. So
+ * the records from both count, and such packs stay as long as any file has no name.
  */
 final class UnindexedPacks implements AutoCloseable {
-    /** By then all records that name a pack are set. */
+    /** The time after writing a pack within which all records that refer to it are set. */
     private static final long RECORDED_SECONDS = 3600;
 
     private static final int GROUP = 1024;
@@ -33,16 +34,16 @@ final class UnindexedPacks implements AutoCloseable {
     private final MoveChains chains;
     private final @Nullable LatestState latest;
 
-    /** The names of the packs that records lead to, each with a space behind it. */
+    /** The names of the packs that records lead to, each followed by a space. */
     private final SortedLines recorded;
 
-    /** Null until the volume is read. */
+    /** The cursor over {@link #recorded}; null until the volume has been read. */
     private SortedLines.@Nullable Cursor cursor;
 
-    /** Why the records that were read may not be all; empty if they are. */
+    /** The reason why some records may not have been read; empty if all were read. */
     private String incomplete = "";
 
-    /** @param latest null if the present history has no state */
+    /** @param latest the latest state; null if the current history has none */
     UnindexedPacks(
             Volume volume, ArchiveStore store, MoveChains chains, @Nullable LatestState latest, long memoryBytes) {
         this.volume = volume;
@@ -53,14 +54,14 @@ final class UnindexedPacks implements AutoCloseable {
     }
 
     /**
-     * Is asked in the order of names.
+     * Returns why a pack has to stay, as a phrase; empty if it may be deleted. Packs must be queried in the order of
+     * their names.
      *
-     * @param pack no state needs it
-     * @return why it has to stay, as a phrase; empty if it may go
+     * @param pack a pack that no state needs
      */
     String whyKeep(ObjectStorage.Info pack) throws FsException, IOException {
         if (latest == null || pack.modifiedSeconds() + RECORDED_SECONDS > latest.readAfterSeconds()) {
-            return "the catalog has no state yet that is late enough to show that no file needs it";
+            return "the catalog has no state yet that is recent enough to show that no file needs it";
         }
         if (cursor == null) {
             findNameless(latest);

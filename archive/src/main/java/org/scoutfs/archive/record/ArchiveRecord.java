@@ -26,16 +26,16 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
 /**
- * What an attribute of a file says ({@link ArchiveStore#recordName}): where which version of it is archived. One line
- * of {@code key=value} words; unknown ones are left out of account.
+ * The record of a file for one store: an attribute ({@link ArchiveStore#recordName}) that says which data version is
+ * archived there, and where. It is one line of {@code key=value} words; readers ignore unknown keys.
  *
- * @param store id of the store
- * @param place which object, and where it is
- * @param size of the file at that version
- * @param mtime of the file then
- * @param archivedSeconds time of day, since 1970
- * @param sha256 of the contents, as sha256sum prints it; empty if it is not known
- * @param earlierSum the {@link GivenSum} of the file if that is of an earlier version; else empty
+ * @param store the id of the store
+ * @param place the location of the copy
+ * @param size the size of the file at that data version
+ * @param mtime the modification time of the file at that data version
+ * @param archivedSeconds the Unix time at which the copy was made
+ * @param sha256 the SHA-256 of the contents, as sha256sum prints it; empty if it is not known
+ * @param earlierSum the file's {@link GivenSum} if that belongs to an earlier data version; otherwise empty
  */
 public record ArchiveRecord(
         long store,
@@ -49,35 +49,38 @@ public record ArchiveRecord(
     private static final Pattern RECORD_NAME =
             Pattern.compile(Pattern.quote(ArchiveStore.RECORD) + "(\\.\\p{XDigit}{16})?");
 
-    /** Without a sum. */
+    /** Creates a record without sums. */
     public ArchiveRecord(long store, CopyLocation place, long size, Timespec mtime, long archivedSeconds) {
         this(store, place, size, mtime, archivedSeconds, "", "");
     }
 
-    /** Of contents that were put into a store just now. */
+    /** Creates the record for contents that were just written to a store. */
     public ArchiveRecord(ArchiveStore store, CopyLocation place, VolumeFile.State state, HostClock clock) {
         this(store.id(), place, state.size(), state.mtime(), clock.wallTime().seconds());
     }
 
     /**
-     * The attribute with an <i>interim copy</i>: contents that were read from a file that has changed since, perhaps
-     * even meanwhile. Only a restore uses it, and only if it is of a later version than the record.
+     * Returns the name of the attribute for an <i>interim copy</i>: contents read from a file that has changed since,
+     * perhaps even during the read. Only a restore uses such a copy, and only if its data version is later than that of
+     * the record.
      */
     public static String interimName(ArchiveStore store) {
         return store.recordName() + INTERIM;
     }
 
-    /** The interim copy of a file in one store; null if it has none, or if its record has superseded it. */
+    /** Returns the interim copy of a file in one store, or null if it has none or its record has superseded it. */
     public static @Nullable ArchiveRecord interim(long ino, VolumeFile file, ArchiveStore store) throws FsException {
         return later(own(file.record(interimName(store)), ino, store), of(ino, file, store));
     }
 
-    /** As {@link #of(long, VolumeFile, ArchiveStore)}, in the catalog. */
+    /**
+     * Returns the record for one store from an inode of the catalog, like {@link #of(long, VolumeFile, ArchiveStore)}.
+     */
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
         return own(attribute(inode, store.recordName()), ino, store);
     }
 
-    /** As {@link #interim(long, VolumeFile, ArchiveStore)}, in the catalog. */
+    /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord interim(long ino, CatalogInode inode, ArchiveStore store) {
         return later(own(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
     }
@@ -96,17 +99,17 @@ public record ArchiveRecord(
         return null;
     }
 
-    /** Null if the text is no record, or is that of another file or store. */
+    /** Parses a record. Returns null if the text is not a record, or belongs to another file or store. */
     public static @Nullable ArchiveRecord own(@Nullable String text, long ino, ArchiveStore store) {
         ArchiveRecord record = parse(text);
         return record != null && record.isFor(ino, store.id()) ? record : null;
     }
 
     /**
-     * Gives a file this record unless its version is no longer the one given. Where the mount compares and sets with
-     * one call, an agent that was suspended cannot put it over the later record of another agent.
+     * Sets this record on a file, unless the file's data version is no longer {@code fileVersion}. If the mount can
+     * compare and set in one call, an agent that was suspended cannot overwrite the later record of another agent.
      *
-     * @return whether it was set
+     * @return whether the record was set
      */
     public boolean setIn(Volume volume, VolumeFile file, ArchiveStore in, long fileVersion) throws FsException {
         long ino = object().ino();
@@ -121,7 +124,7 @@ public record ArchiveRecord(
         return true;
     }
 
-    /** The version of the file that was archived. */
+    /** Returns the data version of the file that was archived. */
     public long version() {
         return object().version();
     }
@@ -130,22 +133,25 @@ public record ArchiveRecord(
         return place.name();
     }
 
-    /** The record of one file in one store; null if it has none, or one that was copied from another file. */
+    /**
+     * Returns the record of a file for one store, or null if it has none, or only one that was copied from another
+     * file.
+     */
     public static @Nullable ArchiveRecord of(long ino, VolumeFile file, ArchiveStore store) throws FsException {
         return own(file.record(store.recordName()), ino, store);
     }
 
-    /** As the other, from facts. */
+    /** Returns the record for one store from a file's facts, like {@link #of(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord of(FileFacts file, ArchiveStore store) {
         return own(file.attribute(store.recordName()), file.ino(), store);
     }
 
-    /** Returns the name of the attribute with the record of a store from version 3 on. */
+    /** Returns the name of the record attribute for a store of version 3 or later. */
     public static String name(long store) {
         return ArchiveStore.RECORD + "." + HexFormat.of().toHexDigits(store);
     }
 
-    /** Returns the records of a file in any stores, of any versions, ordered by store. */
+    /** Returns the records of a file for all stores, whatever data version they cover, ordered by store id. */
     public static List<ArchiveRecord> all(FileFacts file) {
         List<ArchiveRecord> records = new ArrayList<>();
         file.attributes().forEach((name, value) -> {
@@ -161,7 +167,10 @@ public record ArchiveRecord(
         return records;
     }
 
-    /** Returns the records and interim copies of an inode in any stores; the value says which are interim. */
+    /**
+     * Returns the records and interim copies of an inode for all stores. Each maps to true if it is only an interim
+     * copy.
+     */
     public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode) {
         Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>();
         for (CatalogInode.Xattr xattr : inode.xattrs()) {
@@ -176,7 +185,10 @@ public record ArchiveRecord(
         return records;
     }
 
-    /** Returns the records that cover what a file holds now. Which of them count is for {@code FileStatus} to say. */
+    /**
+     * Returns the records that cover the file's current contents. {@code FileStatus} decides which of these copies
+     * count.
+     */
     public static List<ArchiveRecord> copies(FileFacts file) {
         VolumeFile.State state = VolumeFile.State.of(file);
         return all(file).stream().filter(record -> record.covers(state)).toList();
@@ -198,7 +210,7 @@ public record ArchiveRecord(
                 earlierSum.isEmpty() ? "" : " earlier=" + earlierSum);
     }
 
-    /** Null if there is none, or not of a form that this version knows. */
+    /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
         return text == null ? null : ParsedRecords.get(text, ArchiveRecord::parseWords);
     }
@@ -231,27 +243,29 @@ public record ArchiveRecord(
         }
     }
 
-    /** The same contents at another place. */
+    /** Returns this record with another location of the same contents. */
     public ArchiveRecord at(CopyLocation other) {
         return new ArchiveRecord(store, other, size, mtime, archivedSeconds, sha256, earlierSum);
     }
 
-    /** The same copy with these sums. */
+    /** Returns this record with the given values for {@code sha256} and {@code earlierSum}. */
     public ArchiveRecord withSums(String ofContents, String earlier) {
         return new ArchiveRecord(store, place, size, mtime, archivedSeconds, ofContents, earlier);
     }
 
-    /** Whether it was written for this inode and this store: attributes can be copied from file to file. */
+    /**
+     * Whether this record was written for the given inode and store. Attributes can be copied from one file to another.
+     */
     public boolean isFor(long ino, long storeId) {
         return object().ino() == ino && store == storeId;
     }
 
-    /** As the other, in the catalog. */
+    /** Whether this record's copy has the contents of an inode in the catalog: the same data version and size. */
     public boolean covers(InodeItem item) {
         return version() == item.dataVersion() && size == item.size();
     }
 
-    /** Whether all that the file holds now is in the archive. */
+    /** Whether this record's copy has the file's current contents: the same data version and size. */
     public boolean covers(VolumeFile.State state) {
         return object().version() == state.version() && size == state.size();
     }

@@ -17,8 +17,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Marks;
 
 /**
- * Keeps the knowledge of damaged copies true. The store has {@link DamageNotes} for {@code status}, and the file has a
- * mark, by which the copy stops counting for callers that cannot ask the store.
+ * Keeps track of damaged copies in two ways. The store has {@link DamageNotes}, which {@code status} shows. The file
+ * has a mark, so that callers who cannot ask the store also stop counting the copy.
  */
 public final class DamagedCopies {
     private static final String MARK = Marks.PLAIN + "damaged.";
@@ -29,17 +29,23 @@ public final class DamagedCopies {
         return MARK + HexFormat.of().toHexDigits(store);
     }
 
-    /** A new copy has another place or another time, and so is not marked. */
+    /**
+     * Returns the value of the damage mark for a copy. A new copy has another location or time, so an old mark does not
+     * match it.
+     */
     private static String markValue(ArchiveRecord record) {
         return record.archivedSeconds() + " " + record.place();
     }
 
-    /** Whether the copy that a record of this file names was found damaged. */
+    /** Whether the copy that a record of this file refers to is marked as damaged. */
     public static boolean isMarked(FileFacts file, ArchiveRecord record) {
         return markValue(record).equals(file.attribute(markName(record.store())));
     }
 
-    /** Notes the copy that a record names, if the failure shows that it is damaged. A lent store is not written. */
+    /**
+     * Notes a record's copy as damaged, if the failure shows that it is. Does nothing for a store that is only lent to
+     * the volume.
+     */
     public static void note(Volume volume, ArchiveStore store, ArchiveRecord record, IOException failure) {
         if (failure instanceof DamagedObjectException && Ownership.isOwner(volume, store)) {
             long ino = record.object().ino();
@@ -50,7 +56,7 @@ public final class DamagedCopies {
         }
     }
 
-    /** Withdraws note and mark, since the copy was found sound or was replaced. */
+    /** Removes the note and the mark, after the copy was found sound or was replaced. */
     public static void clear(Volume volume, ArchiveStore store, long ino) throws IOException {
         mark(volume, store, ino, null);
         store.damage().remove(ino);
@@ -60,7 +66,7 @@ public final class DamagedCopies {
         try {
             VolumeIndexes indexes = volume.indexes();
             String name = markName(store.id());
-            // To set the same value would change the file, and the catalog would go to tape at each failed read.
+            // Skip an unchanged mark: setting it changes the file, so each failed read would send the catalog to tape.
             if (indexes != null
                     && indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(file -> Objects.equals(file.attribute(name), value))) {
@@ -71,7 +77,9 @@ public final class DamagedCopies {
         }
     }
 
-    /** Removes the notes of files that are gone or have another copy now, and gives the other files their marks. */
+    /**
+     * Removes the notes of files that are gone or have another copy now, and sets any missing marks on the other files.
+     */
     public static void removeObsolete(Volume volume, ArchiveStore store) throws FsException, IOException {
         for (long ino : store.damage().inos()) {
             DamageNotes.Note note =
@@ -82,7 +90,7 @@ public final class DamagedCopies {
         }
     }
 
-    /** Returns whether the note still holds. */
+    /** Returns whether a note still applies, and if so makes sure that the file has its mark. */
     private static boolean review(Volume volume, ArchiveStore store, DamageNotes.Note note) {
         try (VolumeFile file = volume.open(note.ino(), Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(note.ino(), file, store);

@@ -11,7 +11,8 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Compares the contents of a file on the data device with the checksums of its copy. Reads no contents of the store.
+ * Compares the contents of a file on the data device with the checksums of its copy. It reads no contents from the
+ * store.
  */
 public final class FileComparison {
     private static final long PART = ArchiveStore.PART_BYTES;
@@ -24,19 +25,23 @@ public final class FileComparison {
         StoredObject open() throws IOException;
     }
 
-    /** Called before each part is read. */
+    /** Is called before each part is read, and can stop the comparison. */
     @FunctionalInterface
     public interface Progress {
-        /** @return whether to go on */
+        /**
+         * Announces a read of the given size.
+         *
+         * @return whether to continue
+         */
         boolean before(long bytes) throws FsException, InterruptedException;
     }
 
     /**
-     * The first bytes that differ; null if none do, or if the comparison was ended. The caller checks afterwards that
-     * the file has not changed.
+     * Returns the first range that differs, or null if none does or {@code progress} stopped the comparison. The caller
+     * must check afterwards that the file has not changed.
      *
-     * @param file online, and opened to read past the cache
-     * @throws org.scoutfs.archive.storage.ObjectException if the checksums cannot be had
+     * @param file must be online, and opened to bypass the cache
+     * @throws org.scoutfs.archive.storage.ObjectException if the checksums cannot be read
      */
     public static VolumeFile.@Nullable Range firstDifference(
             VolumeFile file, Table table, ArchiveRecord record, Progress progress)
@@ -65,7 +70,7 @@ public final class FileComparison {
         }
     }
 
-    /** The first part at or after one that is not a hole in both. */
+    /** Returns the first part at or after {@code part} that has data in the file or in its copy. */
     private static long next(VolumeFile file, StoredObject object, long part) throws FsException {
         long data = part < object.endPart() ? file.nextData(part * PART) : -1;
         return Math.min(object.nextStored(part), data < 0 ? object.endPart() : data / PART);

@@ -8,33 +8,42 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.format.Marks;
 
-/** The SHA-256 that a user has given a file in {@link FileFacts#GIVEN_SUM}. */
+/** Handles the expected SHA-256 that a user has set on a file, in the attribute {@link FileFacts#GIVEN_SUM}. */
 public final class GivenSum {
-    /** The mark of a file that is not archived because of its given sum. Its value is the sum of the contents. */
+    /**
+     * The mark of a file that is not archived because its given sum is wrong. Its value is the real sum of the
+     * contents.
+     */
     public static final String WRONG_MARK = Marks.PLAIN + "wrong_sum";
 
     private static final Pattern SUM = Pattern.compile("[0-9a-f]{64}");
 
     private GivenSum() {}
 
-    /** In lower case. A line of sha256sum is taken, too. Empty if there is none. */
+    /**
+     * Returns the sum from the attribute's value, in lower case; empty if there is none. Also accepts a whole line of
+     * sha256sum.
+     */
     public static String of(@Nullable String attribute) {
         if (attribute == null) {
             return "";
         }
-        // a program in C may store the end of its string
+        // A C program may have stored the terminating NUL of its string.
         String word =
                 PastedText.strip(attribute).split("\\s|(?<=.)\\x00$", 2)[0].toLowerCase(Locale.ROOT);
-        // sha256sum begins the line so if it has escaped the name
+        // sha256sum begins the line with a backslash if it has escaped the file name.
         return word.length() > 1 && word.startsWith("\\") ? word.substring(1) : word;
     }
 
-    /** Whether what {@link #of} has given is a SHA-256 at all. */
+    /** Whether a result of {@link #of} has the form of a SHA-256. */
     public static boolean isSum(String given) {
         return SUM.matcher(given).matches();
     }
 
-    /** The given sum if a record of any store shows that it is that of a version before this one; else empty. */
+    /**
+     * Returns the file's given sum if a record of any store shows that it belongs to an earlier data version; otherwise
+     * empty.
+     */
     public static String earlier(FileFacts file, long version) {
         String given = of(file.attribute(FileFacts.GIVEN_SUM));
         boolean confirmed = !given.isEmpty()
@@ -48,7 +57,7 @@ public final class GivenSum {
         return confirmed ? given : "";
     }
 
-    /** Why a given sum is not accepted, as a phrase. It repeats nothing of an attribute that is no sum. */
+    /** Returns a phrase that says why a given sum is not accepted. It never quotes a value that is not a sum. */
     public static String whyNot(String given, String sha256) {
         if (!isSum(given)) {
             return FileFacts.GIVEN_SUM + " is not a SHA-256 of 64 hexadecimal digits; correct or remove it";
@@ -59,7 +68,7 @@ public final class GivenSum {
                         + "; replace the file, or correct or remove the attribute";
     }
 
-    /** Whether a copy is known not to have the sum that was given for it: then the file does not count as archived. */
+    /** Whether a copy is known to differ from the file's given sum. The file then does not count as archived. */
     public static boolean differs(@Nullable String attribute, ArchiveRecord record) {
         String given = of(attribute);
         return !given.isEmpty()

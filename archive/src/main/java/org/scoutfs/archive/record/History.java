@@ -27,37 +27,47 @@ import org.scoutfs.format.RepairMark;
 import org.scoutfs.host.Host;
 
 /**
- * Ties what a store knows of a volume to one history of that volume. Seqs, inode numbers and versions come again when a
- * volume goes back to a snapshot, so they cannot show that. A random token does: the volume gets a new one durably,
- * then the store gets it too, together with the position. A volume that lacks the store's token lacks changes that the
- * store has seen, and a new history begins: all files are checked, and the catalog starts with a complete state.
+ * Ties what a store knows about a volume to one history of that volume. Seqs, inode numbers and data versions repeat
+ * when a volume goes back to a snapshot, so they cannot reveal that. A random token does: the volume gets a new token
+ * durably, then the store gets it too, together with the position. A volume that lacks the store's token lacks changes
+ * that the store has seen. Then a new history begins: all files are checked, and the catalog starts with a complete
+ * state.
  *
- * <p>A token locks the root directory for all hosts, so it is {@linkplain #confirm renewed} once a minute and before
- * each state, not with each position. An agent that takes over goes on from the position of the last token.
+ * <p>Setting a token locks the root directory for all hosts, so it is {@linkplain #confirm renewed} only once a minute
+ * and before each state, not with each position. An agent that takes over continues from the position of the last
+ * token.
  *
- * <p>The store may go back, too, as after a failover to a replica. A token says when it was made. So each agent that
- * begins checks the records that were set after the store's token, and an agent that finds an earlier token or position
- * than it has written begins again.
+ * <p>The store may go back too, for example after a failover to a replica. A token says when it was made. So each agent
+ * that starts checks the records that were set after the store's token, and an agent that finds an earlier token or
+ * position than it has written starts again.
  *
- * <p>For the agent with the store's lock. All threads.
+ * <p>Only the agent that holds the store's lock creates an instance. Thread-safe.
  */
 public final class History {
-    /** An attribute of the root directory, with the id of the store behind it: the latest tokens. */
+    /**
+     * The prefix of the root directory's attribute that holds the latest tokens for a store. The store's id follows it.
+     */
     private static final String TOKENS = CatalogKeeper.ROOT_MARKS + "history.";
 
-    /** Several, since an agent may die between volume and store, and two may believe that they have the lock. */
+    /**
+     * The number of tokens that the volume keeps. One is not enough: an agent may die between writing the volume and
+     * the store, and two agents may both believe that they hold the lock.
+     */
     private static final int KEPT_TOKENS = 4;
 
     private static final int KEPT_BEGINS = 1000;
     private static final long CONFIRM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The clocks of the hosts that set records may differ by so much. */
+    /** The largest assumed difference between the clocks of the hosts that set records. */
     private static final long SKEW_SECONDS = 300;
 
-    /** If more files have lost their records, the whole index is read again. */
+    /** If more files than this have lost their records, the whole index of changes is read again. */
     private static final int MAX_DROPPED = 10_000;
 
-    /** Tokens of earlier releases are only random. */
+    /**
+     * The form of a token: random number, seq and time. Tokens of older versions of ScoutFS have only the random
+     * number.
+     */
     private static final Pattern TOKEN = Pattern.compile("\\p{XDigit}{16}\\.(\\d{1,18})\\.(\\d{1,18})");
 
     private final Volume volume;
@@ -65,13 +75,19 @@ public final class History {
     private final Host host;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Changed under the lock. Null: not begun, or no longer this agent's. */
+    /**
+     * The history that this agent last wrote to the store; null before {@link #begin}, and once it is no longer this
+     * agent's. Changed under the lock.
+     */
     private volatile @Nullable StoreHistory confirmed;
 
     private volatile StorePosition position = StorePosition.START;
     private volatile long confirmedNanos;
 
-    /** Whether the store has gone back under this agent, whose own position then still holds. */
+    /**
+     * Whether the store has gone back in time while this agent was running. The agent's own position is then still
+     * valid.
+     */
     private volatile boolean wentBack;
 
     private volatile int dropped;
@@ -82,7 +98,10 @@ public final class History {
         this.host = host;
     }
 
-    /** Why a store does not follow the present history of its volume, as a phrase; null if it does. Changes nothing. */
+    /**
+     * Returns a phrase that says why a store does not follow the current history of its volume; null if it does.
+     * Changes nothing.
+     */
     public static @Nullable String whyBroken(Volume volume, ArchiveStore store) throws FsException, IOException {
         return whyBroken(volume, store, StoreHistory.read(store.storage()));
     }
@@ -99,14 +118,15 @@ public final class History {
         if (StoreHistory.DAMAGED.equals(stored)) {
             return "the store's record of its history is damaged";
         }
-        // Without a token only the seqs can show it. An agent that died in its first minute has left one in the volume.
+        // If the store has no token, only the seqs can show a break. An agent that died in its first minute has left
+        // one token in the volume.
         boolean follows = stored == null
                 ? tokens.size() <= 1 && Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
                 : tokens.contains(stored.token());
         return follows ? null : "the volume went back to a snapshot, or was restored";
     }
 
-    /** Whether the last history in the control data of a retired store is the present one of a volume. */
+    /** Whether the last history in the control data of a retired store is still the volume's current history. */
     public static boolean goesOn(Volume volume, long retired, ObjectStorage control) throws FsException, IOException {
         StoreHistory stored = StoreHistory.read(control);
         return stored != null
@@ -114,7 +134,9 @@ public final class History {
                 && rootAttribute(volume, TOKENS + HexFormat.of().toHexDigits(retired)) != null;
     }
 
-    /** Where the next agent goes on, or the present one is. Changes nothing. */
+    /**
+     * Returns the position of the running agent, or the one from which the next agent would continue. Changes nothing.
+     */
     public static StorePosition position(Volume volume, ArchiveStore store) throws FsException, IOException {
         StoreHistory stored = StoreHistory.read(store.storage());
         if (whyBroken(volume, store, stored) != null) {
@@ -149,9 +171,9 @@ public final class History {
     }
 
     /**
-     * Called by an agent that has got the store's lock.
+     * Continues the store's history, or begins a new one. An agent calls it after it has acquired the store's lock.
      *
-     * @return why a new history begins; null if the last one goes on
+     * @return why a new history begins; null if the last one continues
      */
     public @Nullable String begin() throws FsException, IOException {
         lock.lock();
@@ -171,7 +193,8 @@ public final class History {
             dropped = 0;
             from = broken == null && stored != null ? checkRecords(stored, from) : from;
             wentBack = false;
-            // prune may have removed what the records of a snapshot name
+            // After a break, all records need checking: prune may have removed the copies that the records in a
+            // snapshot refer to.
             long checksSeq = broken != null ? volume.stableSeq() : stored == null ? 0 : stored.checksSeq();
             position = from;
             write(
@@ -188,7 +211,10 @@ public final class History {
         }
     }
 
-    /** Returns the position from which the files are archived again whose copies the store has lost by going back. */
+    /**
+     * Checks whether the store has lost recent copies by going back in time. Returns a position from which their files
+     * are archived again.
+     */
     private StorePosition checkRecords(StoreHistory stored, StorePosition from) throws FsException, IOException {
         Matcher token = TOKEN.matcher(stored.token());
         boolean dated = token.matches();
@@ -206,13 +232,15 @@ public final class History {
                 : new StorePosition(from.seq(), from.ino(), new TreeSet<>(lost), from.skipped());
     }
 
-    /** Returns how many files the last {@link #begin} has found without the copies that their records named. */
+    /** Returns for how many files the last {@link #begin} found that the copy in their record was missing. */
     public int dropped() {
         return dropped;
     }
 
     /**
-     * @throws IOException if the store has an earlier position than this agent has saved; it has to begin again then
+     * Checks that the store still has the position that this agent saved last.
+     *
+     * @throws IOException if it has an earlier one; the agent must then call {@link #begin} again
      */
     public void checkPosition() throws IOException {
         lock.lock();
@@ -231,15 +259,18 @@ public final class History {
         wentBack = true;
         confirmed = null;
         return new IOException(
-                store.location() + " has lost what this agent has written to it: its copies are checked");
+                store.location() + " has lost what this agent has written to it: the agent checks its recent copies");
     }
 
-    /** False before {@link #begin}, and after another agent has begun a history of another volume. */
+    /**
+     * Whether this agent follows a history. False before {@link #begin}, and after another agent has begun a history of
+     * another volume.
+     */
     public boolean isBegun() {
         return confirmed != null;
     }
 
-    /** The store's lock is no longer this agent's. */
+    /** Stops following the history. Call it when this agent no longer holds the store's lock. */
     public void end() {
         confirmed = null;
         wentBack = false;
@@ -253,22 +284,27 @@ public final class History {
         return present;
     }
 
-    /** States of the catalog with a lower number are of earlier histories. */
+    /** Returns the number of the first state of the current history. Lower numbers belong to earlier histories. */
     public int firstState() throws IOException {
         return present().firstState();
     }
 
-    /** The records of files whose last change has at most this seq may name objects that are gone. */
+    /**
+     * Returns the seq up to which records need checking: those of files last changed by then may refer to objects that
+     * are gone.
+     */
     public long checksSeq() throws IOException {
         return present().checksSeq();
     }
 
-    /** As it was last saved. */
+    /** Returns the position that was saved last. */
     public StorePosition position() {
         return position;
     }
 
-    /** First the records, then the position that relies on them. */
+    /**
+     * Saves a position in the store. Syncs the volume first, because the position relies on the records being durable.
+     */
     public void save(StorePosition next) throws FsException, IOException {
         volume.sync();
         lock.lock();
@@ -282,7 +318,11 @@ public final class History {
         }
     }
 
-    /** Confirms a position that has moved, if the last token is a minute old or the agent is about to end. */
+    /**
+     * Calls {@link #confirm} if the position has moved and the last token is a minute old.
+     *
+     * @param now confirms without waiting for that minute, for an agent that is about to end
+     */
     public void confirmPosition(boolean now) throws FsException, IOException {
         if (!position.equals(present().position())
                 && (now || host.clock().nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
@@ -290,7 +330,10 @@ public final class History {
         }
     }
 
-    /** From here on a volume that lacks anything that was read from it before this call is recognised. */
+    /**
+     * Writes a new token to the volume and the store. If the volume later loses anything that was read from it before
+     * this call, that is detected.
+     */
     public void confirm() throws FsException, IOException {
         lock.lock();
         try {
@@ -312,7 +355,12 @@ public final class History {
         }
     }
 
-    /** @param before the store's token if its history goes on: the volume keeps it, however often this call fails */
+    /**
+     * Writes a new token, first to the volume and then to the store.
+     *
+     * @param before the store's token if its history continues, otherwise null. The volume keeps that token, however
+     *     often this call fails.
+     */
     private void write(@Nullable String before, String repair, List<Integer> begins, long checksSeq)
             throws FsException, IOException {
         String token = HexFormat.of().toHexDigits(host.random().nextLong()) + "." + volume.stableSeq() + "."

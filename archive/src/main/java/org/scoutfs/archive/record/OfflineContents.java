@@ -10,11 +10,14 @@ import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.format.Timespec;
 
 /**
- * What a file was when its offline blocks were released. Nothing changes what an offline block holds, so the file's
- * record of that version names their contents.
+ * The data version, size and modification time that a file had when its offline blocks were released. Nothing changes
+ * what an offline block holds, so the file's record of that data version identifies their contents.
  */
 public record OfflineContents(long version, long size, Timespec mtime) {
-    /** The present version, unless the file has changed while blocks were offline. */
+    /**
+     * Returns the contents of a file's offline blocks. They are its current data version, unless it has changed while
+     * blocks were offline.
+     */
     public static OfflineContents of(long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores)
             throws FsException {
         List<ArchiveRecord> records = records(ino, file, stores);
@@ -22,7 +25,11 @@ public record OfflineContents(long version, long size, Timespec mtime) {
         return of(ino, current ? null : file.record(OfflineVersion.NAME), state, records);
     }
 
-    /** @param note the file's attribute {@link OfflineVersion#NAME} */
+    /**
+     * Returns the contents of a file's offline blocks, from attributes that were already read.
+     *
+     * @param note the value of the file's attribute {@link OfflineVersion#NAME}
+     */
     public static OfflineContents of(
             long ino, @Nullable String note, VolumeFile.State state, List<ArchiveRecord> records) {
         OfflineContents present = new OfflineContents(state.version(), state.size(), state.mtime());
@@ -34,13 +41,14 @@ public record OfflineContents(long version, long size, Timespec mtime) {
         if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
             return present;
         }
-        // A later version was archived, so it was online. The kernel module has released it and left the attribute.
+        // If a later data version was archived, it was online. The kernel module has then released it and left a stale
+        // attribute.
         return archived != null && isBefore(noted.version(), archived.version)
                 ? archived
                 : new OfflineContents(noted.version(), noted.size(), noted.mtime());
     }
 
-    /** The latest version that a store has of a file; null if none has any. */
+    /** Returns the latest data version of a file that any of the stores has, or null if none has a copy. */
     public static @Nullable OfflineContents lastArchived(
             long ino, VolumeFile file, VolumeFile.State state, List<ArchiveStore> stores) throws FsException {
         return lastArchived(state, records(ino, file, stores));
@@ -70,8 +78,8 @@ public record OfflineContents(long version, long size, Timespec mtime) {
     }
 
     /**
-     * Whether the file's own record is of these contents although its version is earlier: the file has only grown by
-     * fallocate, on a mount that keeps no {@link OfflineVersion}.
+     * Whether a record of the file covers these contents although its data version is earlier. That happens if the file
+     * has only grown by fallocate, on a mount that keeps no {@link OfflineVersion}.
      */
     public boolean grewSince(ArchiveRecord record) {
         return isBefore(record.version(), version)

@@ -9,19 +9,23 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
-/** Which volume may do what with a store. */
+/** Decides whether a volume may write to a store, only read it, or not use it at all. */
 public final class Ownership {
     /**
-     * An attribute of the root directory, with the id of a store behind it: the volume was restored from that store.
+     * The prefix of a root directory attribute that says that the volume was restored from a store. The store's id
+     * follows it.
      */
     private static final String READER = CatalogKeeper.ROOT_MARKS + "reader.";
 
-    /** An attribute of the root directory: the fsid of the volume in whose place this one was restored. */
+    /** The root directory attribute with the fsid of the volume that this restored volume replaces. */
     private static final String REPLACES = CatalogKeeper.ROOT_MARKS + "replaces";
 
     private Ownership() {}
 
-    /** Lets a restored volume adopt the stores that cannot be given to it now. */
+    /**
+     * Notes which volume a restored volume replaces, so that it can later adopt the stores that cannot be given to it
+     * now.
+     */
     public static void markSuccessor(Volume volume, long formerFsid) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             root.setRecord(REPLACES, HexFormat.of().toHexDigits(formerFsid));
@@ -29,7 +33,7 @@ public final class Ownership {
         volume.sync();
     }
 
-    /** Whether a store still belongs to the volume in whose place this one was restored. */
+    /** Whether a store still belongs to the volume that this restored volume replaces. */
     public static boolean isSuccessor(Volume volume, ArchiveStore store) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             return HexFormat.of().toHexDigits(store.fsid()).equals(root.record(REPLACES));
@@ -37,8 +41,8 @@ public final class Ownership {
     }
 
     /**
-     * Whether a store was missing when its volume was restored, and has not been adopted since. One that the restore
-     * could read but not write is only lent.
+     * Whether a store was missing when its volume was restored, and has not been adopted since. False for a store that
+     * the restore could read but not write, which is only lent.
      */
     public static boolean awaitsAdoption(Volume volume, ArchiveStore store) throws FsException {
         if (isOwner(volume, store) || !isSuccessor(volume, store)) {
@@ -49,7 +53,7 @@ public final class Ownership {
         }
     }
 
-    /** Says what to do about a store that {@link #awaitsAdoption}. */
+    /** Returns the message that says what to do about a store that {@link #awaitsAdoption}. */
     public static String adoptionText(ArchiveStore store) {
         return "the store " + store.location() + " still belongs to the volume that this one has replaced, and gets"
                 + " no copies: run 'scoutfs archive adopt'";
@@ -59,19 +63,19 @@ public final class Ownership {
         return READER + HexFormat.of().toHexDigits(store.id());
     }
 
-    /** Lets a volume stage from a store without writing to the store, which may be read-only. */
+    /** Allows a volume to stage from a store. It notes that in the volume, because the store may be read-only. */
     public static void allowReading(Volume volume, ArchiveStore store) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             root.setRecord(attribute(store), "yes");
         }
     }
 
-    /** Whether agents of a volume archive into a store. */
+    /** Whether the volume owns the store, so that its agents archive into it. */
     public static boolean isOwner(Volume volume, ArchiveStore store) {
         return volume.fsid() == store.fsid();
     }
 
-    /** A store may also be lent to a volume: then files are only staged from it. */
+    /** Checks that a volume may stage from a store: it owns the store, or the store is lent to it. */
     public static void requireReader(Volume volume, String mountPath, ArchiveStore store) throws FsException {
         if (isOwner(volume, store) || store.isReadBy(volume.fsid())) {
             return;
@@ -80,13 +84,14 @@ public final class Ownership {
             if (root.record(attribute(store)) == null) {
                 throw new FsException(
                         Errno.EINVAL,
-                        "the store %s belongs to the volume with fsid %016x, at %s is %016x: name the store of this volume"
+                        ("the store %s belongs to the volume with fsid %016x, but the volume at %s has fsid %016x:"
+                                        + " name the store of this volume")
                                 .formatted(store.location(), store.fsid(), mountPath, volume.fsid()));
             }
         }
     }
 
-    /** For what changes stores. */
+    /** Checks that a volume owns all these stores. Call it before changing them. */
     public static void requireOwner(Volume volume, List<ArchiveStore> stores) throws FsException {
         for (ArchiveStore store : stores) {
             if (awaitsAdoption(volume, store)) {
@@ -94,7 +99,8 @@ public final class Ownership {
             } else if (!isOwner(volume, store)) {
                 throw new FsException(
                         Errno.EPERM,
-                        "the store %s is only lent to this volume, for a drill; it belongs to that with fsid %016x"
+                        ("the store %s is only lent to this volume, for a drill, and cannot be changed;"
+                                        + " it belongs to the volume with fsid %016x")
                                 .formatted(store.location(), store.fsid()));
             }
         }

@@ -5,12 +5,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trick: remembers the records that were parsed last. A release asks some ten times for the record of each file of a
- * batch, and so spent a quarter of its time on parsing ({@code bench/recall.sh}). All threads; a lost update only costs
- * another parse.
+ * Caches the most recently parsed records. A release asks about ten times for the record of each file of a batch, and
+ * without this cache spent a quarter of its time on parsing ({@code bench/recall.sh}). Thread-safe: a lost update only
+ * costs another parse.
  */
 final class ParsedRecords {
-    /** Enough for a batch of files in several stores. They take up to 6 MiB. */
+    /** The size of the cache: enough for a batch of files in several stores. The entries take up to 6 MiB. */
     private static final int SLOTS = 8192;
 
     private static final AtomicReferenceArray<@Nullable Parsed> RECENT = new AtomicReferenceArray<>(SLOTS);

@@ -18,12 +18,12 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Checks that the objects which records name are there. They may be gone because prune has removed them since a
- * snapshot of the volume was taken, or because the store went back in time. A file that is online loses such a record,
- * and so is archived again. For a released one the copy is noted as damaged. It reads no contents. One thread.
+ * Checks that the objects that records refer to exist, without reading contents. They may be gone because prune has
+ * removed them since a snapshot of the volume was taken, or because the store went back in time. An online file loses
+ * such a record, and so is archived again. For a released file, the copy is noted as damaged. Not thread-safe.
  */
 public final class RecordCheck {
-    /** No release of this program takes this text for a record. */
+    /** The text that replaces a dropped record. No version of ScoutFS accepts it as a record. */
     private static final String NONE = "v=0";
 
     private static final int BATCH = 1024;
@@ -37,9 +37,9 @@ public final class RecordCheck {
     }
 
     /**
-     * Checks the records that were set after some moment.
+     * Checks the records that were set after a given moment.
      *
-     * @param seq of the volume at that moment
+     * @param seq the volume's seq at that moment
      * @param seconds a Unix time before that moment
      * @param pending the files that were being archived then
      * @return the files that have lost their records
@@ -72,7 +72,10 @@ public final class RecordCheck {
                         : record.archivedSeconds() >= seconds);
     }
 
-    /** Returns the files that have lost their records, now or in a check that was interrupted. */
+    /**
+     * Checks the records of these files. Returns the files that have lost their records, now or in an earlier,
+     * interrupted check.
+     */
     public Set<Long> check(List<Long> inos) throws FsException, IOException {
         Set<String> presentPacks = new HashSet<>();
         Set<Long> dropped = new TreeSet<>();
@@ -109,7 +112,7 @@ public final class RecordCheck {
             }
             DamagedCopies.note(volume, store, record, e);
         } catch (ObjectException e) {
-            // It may be sound, and is read back before a release.
+            // The copy may be sound, and is read back before any release.
         }
         return false;
     }

@@ -10,16 +10,16 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Releases files that were not used for some time, without opening every file at each look. A look at all files
- * remembers those that come due first, as many as there is room for; until the last of them is due, only these are
- * opened. What is used after that look comes due when the same span has passed since, and then all are looked at again.
- * A look at billions of files takes days, so it pauses each minute for the thread's other work, which is releasing for
- * space. One thread.
+ * Releases files by age on a volume without indexes, and avoids opening every file each time. A scan of all files
+ * remembers those that become due first, up to a limit. Until the last of them is due, only these files are opened. A
+ * file that is used after the scan becomes due one release age later at the earliest, and all files are then scanned
+ * again. A scan of billions of files takes days, so it pauses each minute to let the thread release for space. Not
+ * thread-safe.
  */
 public final class AgedFiles {
-    /** How many are remembered. */
+    /** The default number of files that a scan remembers. */
     public static final int ROOM = 100_000;
-    /** All are looked at once a day in any case: clocks jump. */
+    /** The maximum time between two scans of all files. There is one each day in any case, because clocks can jump. */
     private static final long ALL_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final long TURN_SECONDS = 60;
@@ -30,11 +30,11 @@ public final class AgedFiles {
         }
     }
 
-    /** A look at all files that is under way. */
+    /** A scan of all files that is in progress. */
     private final class Scan {
         final PriorityQueue<Due> latestFirst = new PriorityQueue<>((a, b) -> Long.signum(b.nanos() - a.nanos()));
         SeqEntry from = ChangeIndex.START;
-        /** Until then no file comes due but those that are remembered. */
+        /** The time until which only the remembered files can become due. */
         long endNanos;
 
         Scan(long endNanos) {
@@ -70,11 +70,11 @@ public final class AgedFiles {
     }
 
     /**
-     * Releases what is due.
+     * Releases the files that are due.
      *
-     * @return false: a look at all files has paused, and the next call goes on with it
+     * @return false if a scan of all files has paused; the next call continues it
      * @throws FsException if the volume does not answer
-     * @throws IOException if the store does not
+     * @throws IOException if the store does not answer
      */
     public boolean release() throws FsException, IOException {
         if (clock.nanoTime() - allNanos < 0) {
@@ -83,7 +83,7 @@ public final class AgedFiles {
         }
         releaser.loadUses();
         Scan all = scan == null ? new Scan(in(afterSeconds)) : scan;
-        // After a failure it begins again: one file that always fails must not keep those before it online.
+        // After a failure the scan restarts, so that one file that always fails does not keep earlier ones online.
         scan = null;
         long pauseNanos = in(TURN_SECONDS);
         boolean complete = releaser.walk().releaseEach(all.from, afterSeconds, (file, result) -> {

@@ -19,11 +19,11 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Releases a batch of files that another process has found due, with all the checks of any release. The tag of a file
- * is its version.
+ * Releases a batch of files that another process has found due, with all the usual checks. The tag of each file in the
+ * batch is its data version.
  */
 public final class BatchReleases {
-    /** The files of a {@link Releaser}, as its queue sees them. */
+    /** Describes the files of a {@link Releaser} to its {@link SharedQueue}. */
     static final class Items implements SharedQueue.Items<FileStatus> {
         @Override
         public Batch.Entry entry(FileStatus file) {
@@ -35,7 +35,10 @@ public final class BatchReleases {
             return file.state().online() * VolumeFile.BLOCK;
         }
 
-        /** A file that is partly offline is being read, or has just been. */
+        /**
+         * Whether another host may release the file. A partly offline file stays here, because it is being read or has
+         * just been.
+         */
         @Override
         public boolean isMovable(FileStatus file) {
             return file.state().offline() == 0;
@@ -45,9 +48,10 @@ public final class BatchReleases {
     private BatchReleases() {}
 
     /**
-     * Returns the files that it has released. The other process counts them, and finds and reports why others stay.
+     * Releases the files of a batch, and returns the inode numbers of the released ones. The process that gave the
+     * batch counts them, and reports why the others stay online.
      *
-     * @param isStaging as for a {@link Releaser}
+     * @param isStaging whether a file is being staged right now
      */
     public static Set<Long> run(Batch batch, ArchiveContext context, LongPredicate isStaging)
             throws FsException, IOException {

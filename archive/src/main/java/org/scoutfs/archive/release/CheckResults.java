@@ -28,7 +28,10 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
-/** Has the copies of a file checked, and turns what is wrong with them into a result and a report. One thread. */
+/**
+ * Runs the {@link CopyCheck} on the copies of a file, and turns any failure into a result and a report. Not
+ * thread-safe.
+ */
 final class CheckResults {
     private final ArchiveContext context;
     private final Volume volume;
@@ -49,12 +52,12 @@ final class CheckResults {
         this.dryRun = dryRun;
     }
 
-    /** Any thread. */
+    /** Whether a check is running. Thread-safe. */
     boolean isChecking() {
         return checking;
     }
 
-    /** Returns what checks some batches before their turns. */
+    /** Returns a helper that checks the given batches in the background, before their turn comes. */
     Ahead<EarlyChecks> ahead(List<List<FileStatus>> batches) {
         return new Ahead<>(
                 stores.slowestLink(),
@@ -79,7 +82,10 @@ final class CheckResults {
         }
     }
 
-    /** Returns null if the file may go, or the parts of it that are named. */
+    /**
+     * Checks the copies of a file. Returns null if the file, or the given parts of it, may be released; else the result
+     * that says why not.
+     */
     @Nullable
     Result check(FileStatus file, EarlyChecks early, boolean named, @Nullable List<VolumeFile.Range> parts)
             throws FsException, IOException, InterruptedException {
@@ -140,18 +146,23 @@ final class CheckResults {
         String what = "bytes %d to %d on the data device are not those that were archived at this version"
                 .formatted(bytes.from(), bytes.to() - 1);
         if (named) {
-            context.log().problem(volume.name(file.ino()) + ": " + what + "; it gets the archived ones");
+            context.log()
+                    .problem(volume.name(file.ino()) + ": " + what
+                            + "; releasing it anyway, so the archived bytes replace them");
             return null;
         }
         refusals.remember(file, null);
         return refusals.refuse(
                 file.ino(),
-                what + ", as after a power failure or damage: to keep them, copy the file; to get the archived ones,"
-                        + " name it to 'scoutfs archive release'",
+                what + ", as after a power failure or damage: to keep the bytes on the device, copy the file;"
+                        + " to get the archived bytes, run 'scoutfs archive release' on the file",
                 true);
     }
 
-    /** The failure of the only store ends the work. With several, files that do not need that one go on. */
+    /**
+     * Rethrows a store's failure if that is the only store, or if the thread was interrupted. With several stores, the
+     * files that do not need that store are still released.
+     */
     void requireOthers(IOException why) throws IOException {
         if (stores.all().size() == 1
                 || why instanceof InterruptedIOException

@@ -29,18 +29,18 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * The last check before the contents of a file are only in its stores: each copy is durable, is sound, and has the
- * bytes that the file has. A warm copy is read back, but for the parts that were just staged from it. A cold one is
- * compared by the server's checksum, and no restore is ordered. So is a warm one if its store has that setting. All
- * threads.
+ * The last check before a file's contents exist only in its stores: each copy must be durable, be sound, and have the
+ * same bytes as the file. A warm copy is read back, except for parts that were just staged from it. A cold copy is
+ * checked by the server's checksum, without ordering a restore. A warm copy is also checked that way if its store has
+ * that setting. Thread-safe.
  */
 final class CopyCheck {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    /** How long the answer about a pack is good for its other files. */
+    /** How long the inspection of a pack stays valid for the other files in it. */
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** So many parts ahead are examined for whether they have to be read. */
+    /** The maximum number of parts that are examined ahead, to find a run of parts that have to be read. */
     private static final long RUN_PARTS = 128;
 
     private final ArchiveContext context;
@@ -48,10 +48,14 @@ final class CopyCheck {
     private final StoreSet stores;
     private final Map<ArchiveStore, Inspected> last = new ConcurrentHashMap<>();
 
-    /** @param accepted whether the server's checksum stands for reading it */
+    /**
+     * The result of inspecting a durable object.
+     *
+     * @param accepted whether the server's checksum is accepted instead of reading the object back
+     */
     record Inspected(ObjectStorage.Info object, boolean accepted, long nanos) {}
 
-    /** When the context stops, checks end early and prove nothing. */
+    /** Creates the check. After a stop request in the context, checks end early and prove nothing. */
     CopyCheck(ArchiveContext context) {
         this.context = context;
         this.volume = context.volume();
@@ -59,11 +63,11 @@ final class CopyCheck {
     }
 
     /**
-     * Checks one copy. Of a file that is partly offline it reads only the parts that are to be freed.
+     * Checks one copy. For a file that is partly offline, it reads only the parts that are about to be freed.
      *
-     * @param freed those parts, ascending; null for all that are online
-     * @return the checksums of the copy, if it has read them
-     * @throws ObjectException if it is damaged, cannot be read, or cannot be made durable
+     * @param freed the ranges to be freed, in ascending order; null for all that are online
+     * @return the checksums of the copy; null if they were not read
+     * @throws ObjectException if the copy is damaged, cannot be read, or cannot be made durable
      * @throws IOException if the store does not answer
      */
     @Nullable
@@ -82,7 +86,7 @@ final class CopyCheck {
         Inspected object = durable(store, record.place());
         boolean damaged = file.isDamaged(record);
         LongPredicate reads = part -> damaged || needsReading(copy, part, object);
-        // To open a copy with one part is to read it.
+        // Opening a copy with only one part already reads it, so open it only if that part needs reading.
         boolean opens = !object.object.cold() && (record.size() <= PART ? reads.test(0) : damaged || !object.accepted);
         StoredObject table = opens ? readBack(file, copy, freed, reads) : null;
         if (damaged && !context.isStopped()) {
@@ -101,7 +105,7 @@ final class CopyCheck {
                 && !copy.store().staged().isFresh(copy.place(), part, object.object, context.nowSeconds());
     }
 
-    /** Returns the checksums of the copy; null if it has become cold. */
+    /** Reads a copy back to verify it. Returns its checksums; null if it has become cold. */
     private @Nullable StoredObject readBack(
             FileStatus file, Copy copy, @Nullable List<VolumeFile.Range> freed, LongPredicate reads)
             throws FsException, IOException {
@@ -110,7 +114,7 @@ final class CopyCheck {
                 Arena arena = Arena.ofConfined()) {
             if (object.size() != state.size()) {
                 throw new DamagedObjectException("object " + copy.place().name() + " has " + object.size()
-                        + " bytes of contents, the file " + state.size());
+                        + " bytes of contents, but the file has " + state.size());
             }
             MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
             long part = 0;
@@ -126,7 +130,10 @@ final class CopyCheck {
         }
     }
 
-    /** Reads some of the stored parts of a range, and returns where the next range may begin. */
+    /**
+     * Reads those stored parts of a range that {@code reads} selects. Returns the part at which the next range may
+     * begin.
+     */
     private long readParts(CopyReader object, long first, long end, LongPredicate reads, MemorySegment buffer)
             throws IOException {
         long runEnd = first;
@@ -143,7 +150,9 @@ final class CopyCheck {
         return Math.max(first, end);
     }
 
-    /** Makes the object of the storage durable that has some contents. */
+    /**
+     * Inspects the object that holds a copy, and makes it durable. The result for a pack is cached for a few seconds.
+     */
     Inspected durable(ArchiveStore store, CopyLocation place) throws IOException {
         Inspected known = last.get(store);
         CopyLocation.Part part = place.in();
@@ -169,7 +178,10 @@ final class CopyCheck {
         return inspected;
     }
 
-    /** The release loses nothing of a part that is offline already. */
+    /**
+     * Returns the ranges of a file that have to be checked. Offline parts need no check, because the release cannot
+     * lose them.
+     */
     private List<VolumeFile.Range> checked(FileStatus file, @Nullable List<VolumeFile.Range> freed) throws FsException {
         long size = file.state().size();
         if (file.state().offline() == 0) {
@@ -184,11 +196,11 @@ final class CopyCheck {
     }
 
     /**
-     * Compares the file with the checksums of a copy. The version does not prove that they are equal: a power failure
-     * can leave unsynced bytes at the version before, and the data device can damage them.
+     * Compares the file with the checksums of a copy. Equal data versions do not prove equal bytes: a power failure can
+     * leave unsynced bytes under the previous version, and the data device can damage them.
      *
-     * @param table the checksums of the copy, if they have been read
-     * @return the first bytes that differ; null if none do
+     * @param table the checksums of the copy; null if they were not read yet
+     * @return the first range that differs; null if none does
      */
     VolumeFile.@Nullable Range firstDifference(
             FileStatus status,
@@ -197,19 +209,19 @@ final class CopyCheck {
             EarlyChecks early,
             @Nullable StoredObject table)
             throws FsException, IOException, InterruptedException {
-        // What is online of a file that is partly offline was staged from this copy.
+        // The online parts of a partly offline file need no comparison, because they were staged from this copy.
         if (status.state().offline() > 0 || early.isEqual(record)) {
             return null;
         }
         try (VolumeFile file = volume.open(status.ino(), Volume.Access.READ_DEVICE)) {
-            // Reading what another process has released meanwhile would wait for a recall.
+            // Stop if another process releases the file meanwhile, because the read would then wait for a recall.
             return FileComparison.firstDifference(
                     file,
                     () -> table != null ? table : stores.call(store, () -> store.openTable(record.place())),
                     record,
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {
-            // The copy is of an earlier release, which kept no warm table.
+            // The copy was made by an older version of ScoutFS, which kept no checksums outside cold storage.
             return null;
         }
     }

@@ -25,11 +25,11 @@ import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 
 /**
- * A trick: the copies of one batch of files are checked before their turn, on another thread. Those of small files are
- * read with one request for neighbours in a pack, and the files themselves with one call for many. That releases small
- * files some ten times as fast ({@code bench/recall.sh}), and keeps many larger ones in flight ({@code bench/far.sh}).
- * It decides and reports nothing. The {@link CopyCheck} repeats whatever was not found sound here. One thread at a
- * time.
+ * Checks the copies of one batch of files ahead of their turn, on another thread. The copies of small files are read
+ * with one request for neighbours in a pack, and the files themselves with one call for many. This optimization
+ * releases small files about ten times as fast ({@code bench/recall.sh}), and keeps many larger ones in flight
+ * ({@code bench/far.sh}). It decides and reports nothing: the {@link CopyCheck} repeats each check that did not pass
+ * here. Not thread-safe.
  */
 final class EarlyChecks {
     private final Set<Copy> sound = new HashSet<>();
@@ -40,14 +40,18 @@ final class EarlyChecks {
     }
 
     /**
-     * Returns the bytes that the checks of a batch move from each store. A file that is partly offline counts as huge.
+     * Returns how many bytes the checks of a batch read from each store. A batch with a partly offline file counts as
+     * huge.
      */
     static long bytes(List<FileStatus> batch) {
         boolean whole = batch.stream().allMatch(file -> file.state().offline() == 0);
         return whole ? batch.stream().mapToLong(file -> file.state().size()).sum() : Long.MAX_VALUE;
     }
 
-    /** Checks some small files, or one other. The stores of their rules have records of them. */
+    /**
+     * Checks a batch, which has several small files or a single file. Each file must have a record in all stores of its
+     * rule.
+     */
     static EarlyChecks of(ArchiveContext context, CopyCheck check, List<FileStatus> batch) {
         EarlyChecks checks = new EarlyChecks();
         try {
@@ -57,7 +61,7 @@ final class EarlyChecks {
                 checks.checkOne(context, check, batch.getFirst());
             }
         } catch (FsException | IOException e) {
-            // The check of each file reports it.
+            // Ignored: the later check of each file reports the failure.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -116,7 +120,8 @@ final class EarlyChecks {
 
     private void checkGroup(StoreSet stores, CopyCheck check, ArchiveStore store, SmallObjects group) {
         try {
-            // The last one shows that the pack has its length. One that prune has moved is checked alone.
+            // Inspecting the last copy shows that the pack is long enough. A copy that prune has moved is checked
+            // alone.
             CopyCheck.Inspected pack = check.durable(store, group.places().getLast());
             if (pack.object().cold()
                     || !pack.object().name().equals(group.places().getLast().object())) {
@@ -134,11 +139,14 @@ final class EarlyChecks {
                 stores.call(store, () -> some.read(store)).forEach(one -> sound.add(new Copy(store, one.place())));
             }
         } catch (IOException e) {
-            // The check of each file reports it.
+            // Ignored: the later check of each file reports the failure.
         }
     }
 
-    /** Whether a copy that is not known to be damaged was made durable, and has passed its check. */
+    /**
+     * Whether a copy was made durable and has passed its check. Copies that are known to be damaged are never checked
+     * here.
+     */
     boolean isSound(Copy copy) {
         return sound.contains(copy);
     }

@@ -15,13 +15,14 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
 
-/** Says what keeps a file online, from its rule, pins, records and uses alone. One thread. */
+/** Decides what keeps a file online, using only its rule, pins, records and times of use. Not thread-safe. */
 final class Holds {
-    /** A file that is being executed or staged is checked again so much later. */
+    /** The delay before a file is checked again that is being executed or staged. */
     static final long IN_USE_SECONDS = 60;
 
     /**
-     * A file that was just written or partly staged stays until the mount of its program has had the time to name it.
+     * How long a file that was just written or partly staged stays online, so that its program's mount has time to
+     * report it as in use.
      */
     private static final long NAMING_SECONDS = 3;
 
@@ -29,7 +30,7 @@ final class Holds {
     private final StoreSet stores;
     private final LongPredicate isStaging;
 
-    /** The stores that were reported as down, and have not answered since. */
+    /** The stores that were logged as down, and have not answered since. */
     private final Set<Long> reportedDown = new HashSet<>();
 
     Holds(ArchiveContext context, LongPredicate isStaging) {
@@ -42,7 +43,7 @@ final class Holds {
         return file.rule().stub().freedBlocks(file.state());
     }
 
-    /** Returns why a file is not due, by its status alone; null if it is. */
+    /** Returns why a file must stay online, judged by its status alone; null if it may be released. */
     @Nullable
     Result held(FileStatus file, long keepSeconds) {
         boolean inUse = isStaging.test(file.ino())
@@ -104,7 +105,10 @@ final class Holds {
         reportedDown.remove(store);
     }
 
-    /** Whether nothing but its readers keeps a file online. A user's request is for all of it. */
+    /**
+     * Whether only its readers keep a file online. A file that is being written, or that a user has requested, must
+     * stay whole.
+     */
     boolean isOnlyRead(FileStatus file) {
         boolean wantedWhole = context.pressure().isWritten(file.ino())
                 || file.facts().marks(IndexMark.Kind.STAGE).stream().anyMatch(mark -> mark.low() != IndexMark.AWAITED);

@@ -12,7 +12,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
-/** Releases the files of a command, in batches, and says why one stays. One thread. */
+/** Releases the files that a command names, in batches, and reports why a file stays online. Not thread-safe. */
 public final class NamedReleases {
     private static final int BATCH = 2048;
 
@@ -26,7 +26,12 @@ public final class NamedReleases {
         this.log = log;
     }
 
-    /** @param alone whether it was named by itself: see {@link Releaser#releaseNamed} */
+    /**
+     * Adds a file to release.
+     *
+     * @param alone whether the user has named this file itself, and not its directory; see
+     *     {@link Releaser#releaseNamed}
+     */
     public void add(String path, long ino, boolean alone) throws FsException, IOException {
         if (alone) {
             report(path, ino, releaser.releaseNamed(ino));
@@ -38,7 +43,11 @@ public final class NamedReleases {
         }
     }
 
-    /** @return whether all that were added are released */
+    /**
+     * Releases the files that still wait in the batch.
+     *
+     * @return whether all added files are released
+     */
     public boolean finish() throws FsException, IOException {
         if (!batch.isEmpty()) {
             List<FileStatus> files = releaser.statuses().read(List.copyOf(batch.keySet()));
@@ -56,7 +65,10 @@ public final class NamedReleases {
         return complete;
     }
 
-    /** Names the stores that lack a file which others have. */
+    /**
+     * Returns " in " and the names of the stores that lack a copy of the file, if other stores have one; else an empty
+     * string.
+     */
     private String whereNot(long ino) throws FsException {
         FileStatus file = releaser.statuses().read(ino);
         return file == null || file.copies().isEmpty() || file.lacking().isEmpty()
@@ -69,7 +81,7 @@ public final class NamedReleases {
     private void report(String path, long ino, Releaser.Result result) throws FsException {
         String problem = switch (result.outcome()) {
             case RELEASED, NOTHING -> null;
-            case REFUSED -> ""; // the releaser has said why
+            case REFUSED -> ""; // the releaser has logged the reason
             case NOT_ARCHIVED -> "its present version is not archived" + whereNot(ino);
             case STORE_DOWN -> "one of its stores does not answer";
             case KEPT -> "it is being staged";

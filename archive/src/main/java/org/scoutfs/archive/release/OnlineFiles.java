@@ -25,8 +25,8 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Releases by age and for space, with the candidates from the index of files that are online. Its cost is that of the
- * files that are due. One thread.
+ * Releases files by age and for space, and takes the candidates from the index of online files. Its cost depends only
+ * on the number of files that are due. Not thread-safe.
  */
 public final class OnlineFiles {
     private static final int BATCH = 1024;
@@ -37,16 +37,19 @@ public final class OnlineFiles {
     private final ReleasePolicy policy;
     private final HostClock clock;
 
-    /** The classes that the round by age has yet to go through. */
+    /** The age classes that the current round of releases by age has not finished yet. */
     private final Deque<DueFiles> round = new ArrayDeque<>();
 
     private final RecentReads reads;
     private boolean usesLoaded;
 
-    /** A file that a program has read since its last use, and so comes later than its entry in the index. */
+    /** A file that a program has read after the time in its index entry, and that is therefore released later. */
     private record Read(long ino, long seconds) {}
 
-    /** The entries of one {@link AgeClass} that were last used before some time, or at a time that is wrong. */
+    /**
+     * Iterates over the index entries of one {@link AgeClass} whose last use is before a given time, or implausibly far
+     * in the future.
+     */
     private final class DueFiles {
         private final Deque<Marked> read = new ArrayDeque<>();
         private final long ageClass;
@@ -89,7 +92,7 @@ public final class OnlineFiles {
         this.reads = new RecentReads(releaser.context());
     }
 
-    /** Those that have entries and may be released. */
+    /** Returns the age classes that have index entries and whose files may be released. */
     private List<Long> classes() throws FsException {
         List<Long> classes = new ArrayList<>();
         for (List<Marked> found = book.indexes().marked(FIRST, 1);
@@ -128,7 +131,10 @@ public final class OnlineFiles {
         release(inos, this::age, Long.MAX_VALUE, _ -> true);
     }
 
-    /** The index may still list a file that was released a moment ago, and is now being staged for a reader. */
+    /**
+     * Whether a file still has its online mark. The index may list a file that was released a moment ago, and is now
+     * being staged for a reader.
+     */
     private static boolean isMarked(FileStatus file) {
         return !file.facts().marks(IndexMark.Kind.ONLINE).isEmpty();
     }
@@ -138,10 +144,10 @@ public final class OnlineFiles {
     }
 
     /**
-     * Releases the least recently used files until so many bytes are free, or none is left.
+     * Releases the least recently used files until {@code bytes} are freed, or no candidate is left.
      *
-     * @param keepSeconds files that were changed, archived or staged within this time stay
-     * @return how many bytes
+     * @param keepSeconds files that were changed, archived or staged within this time stay online
+     * @return the number of bytes freed
      */
     public long releaseForSpace(long bytes, long keepSeconds) throws FsException, IOException {
         usesLoaded = keepSeconds == 0;
@@ -190,8 +196,8 @@ public final class OnlineFiles {
     }
 
     /**
-     * For a dry run, which makes no marks: as by age, or for space if {@code bytes} is not negative, among the files
-     * that have changed since the last review and are not in the index yet.
+     * Releases among the files that have changed since the last review, and so are not in the index yet. It is for a
+     * dry run, which sets no marks. It releases by age if {@code bytes} is negative, and otherwise for space.
      */
     public long releaseUnreviewed(SeqEntry first, long bytes) throws FsException, IOException {
         long freed = 0;

@@ -13,14 +13,14 @@ import org.scoutfs.format.SpaceDemand;
 final class ReadParts {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    /** A recall may be staging so much for a reader that waits. */
+    /** The number of bytes that a recall may be staging for a waiting reader, from the reader's position on. */
     private static final long WINDOW_BYTES = 4 * PART;
 
     private ReadParts() {}
 
     /**
-     * Returns the online ranges that can go, ascending. A stub stays, and so does what each reader can read before it
-     * has to wait again.
+     * Returns the online ranges of a file that may be released, in ascending order. The stub stays online, and so does
+     * all that each reader can read before it has to wait again.
      */
     static List<Range> of(VolumeFile file, long size, Stub stub, List<SpaceDemand.Use> readers) throws FsException {
         Range released = stub.released(size);

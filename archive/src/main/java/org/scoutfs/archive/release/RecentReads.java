@@ -8,11 +8,14 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.error.FsException;
 
 /**
- * When programs on any host have last read files. The mount of this host is asked directly, and the agents of the
- * others report through the stores. One thread.
+ * The times at which programs on any host last read files. This host's mount is asked directly, and the agents of other
+ * hosts report through the stores. Not thread-safe.
  */
 final class RecentReads {
-    /** While programs wait for space, releasing begins anew several times a second. Requests to buckets are billed. */
+    /**
+     * The minimum time between two loads of the read times. While programs wait for space, releasing restarts several
+     * times a second, and requests to buckets are billed.
+     */
     private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ArchiveContext context;
@@ -24,7 +27,7 @@ final class RecentReads {
         this.nextNanos = context.clock().nanoTime();
     }
 
-    /** Reads the times anew if they are old. */
+    /** Loads the read times again, unless they were loaded recently. */
     void refresh() throws FsException {
         if (context.clock().nanoTime() - nextNanos < 0) {
             return;
@@ -34,13 +37,13 @@ final class RecentReads {
             try {
                 context.stores().run(store, store.reads()::load);
             } catch (IOException e) {
-                // Only the order of releases suffers. The check of the copies reports the store.
+                // This only affects the order of releases. The check of the copies reports the store's failure.
             }
         }
         nextNanos = context.clock().nanoTime() + LOAD_NANOS;
     }
 
-    /** Returns the Unix time; 0 if none is known. */
+    /** Returns the Unix time at which a file was last read; 0 if none is known. */
     long last(long ino) {
         long last = here.getOrDefault(ino, 0L);
         for (ArchiveStore store : context.stores().all()) {

@@ -19,9 +19,9 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
-/** Reports the files that are not released, and remembers them, so that a bad copy is not read again and again. */
+/** Reports the files whose release is refused, and remembers them, so that a bad copy is not read again and again. */
 final class Refusals {
-    /** A file that was refused is not read back again for so long, unless it gets other records. */
+    /** How long the copies of a refused file are not checked again, unless the file gets new records. */
     private static final long REFUSED_NANOS = TimeUnit.HOURS.toNanos(6);
 
     private static final int MAX_REFUSED = 10_000;
@@ -31,7 +31,12 @@ final class Refusals {
     private final AgentLog log;
     private final Map<Long, Refusal> refused = new HashMap<>();
 
-    /** @param untrusted a copy whose medium is suspect; the refusal ends with that, although no record changes */
+    /**
+     * A remembered refusal.
+     *
+     * @param untrusted the copy whose medium is suspect, if that was the reason; the refusal ends when the medium is
+     *     trusted again, although no record changes
+     */
     private record Refusal(
             List<ArchiveRecord> records,
             long nanos,
@@ -56,7 +61,11 @@ final class Refusals {
         return false;
     }
 
-    /** @param bad the copy that has failed its check; null if the file differs from its copies */
+    /**
+     * Remembers that the release of a file was refused.
+     *
+     * @param bad the copy that has failed its check; null if the file differs from its copies
+     */
     void remember(FileStatus file, @Nullable Copy bad) {
         if (refused.size() < MAX_REFUSED) {
             refused.put(
@@ -84,7 +93,12 @@ final class Refusals {
         }
     }
 
-    /** @param report false if the store has a note of it */
+    /**
+     * Counts and logs that a file is not released, and returns its result.
+     *
+     * @param report whether to list the file among the agent's troubles; false if the store already has a note of the
+     *     damage
+     */
     Releaser.Result refuse(long ino, String why, boolean report) {
         String name = volume.name(ino);
         log.count(AgentCount.RELEASES_REFUSED, 1);

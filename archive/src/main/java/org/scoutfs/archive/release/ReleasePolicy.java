@@ -4,23 +4,27 @@ import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 
 /**
- * What is released.
+ * The policy for releasing files by age and for space.
  *
- * @param afterSeconds files that were not changed, archived or staged for so long; negative: none by age
- * @param highPercent if the data device is fuller than this; above 100: never
- * @param lowPercent the least recently used are released until it is this full
- * @param keepSeconds even then, files that were archived or staged within this time stay
- * @param keepYields whether those are released, too, while programs wait for space
+ * @param afterSeconds files that were not changed, archived or staged for this long are released; negative for no
+ *     release by age
+ * @param highPercent releasing for space starts when the data device is this full; above 100 for never
+ * @param lowPercent the least recently used files are released until the data device is only this full
+ * @param keepSeconds files that were archived or staged within this time are not released for space
+ * @param keepYields whether {@code keepSeconds} is ignored while programs wait for space
  */
 public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds, boolean keepYields) {
 
-    /** Nothing but what rules and users ask for. */
+    /** The policy that releases only what rules and users ask for. */
     public static final ReleasePolicy NEVER = new ReleasePolicy(-1, 101, 101, 0);
 
-    /** Each mount holds some mebibytes of the free space, which writers on other hosts cannot get. */
+    /**
+     * The minimum free space to aim for while programs wait. Each mount holds some mebibytes of the free space, which
+     * writers on other hosts cannot use.
+     */
     private static final long MIN_URGENT_BYTES = 64L << 20;
 
-    /** Makes a policy whose time to keep files always holds. */
+    /** Creates a policy whose {@code keepSeconds} applies even while programs wait for space. */
     public ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds) {
         this(afterSeconds, highPercent, lowPercent, keepSeconds, false);
     }
@@ -33,7 +37,7 @@ public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, 
         return highPercent <= 100;
     }
 
-    /** Returns how many bytes are to be freed; 0 if the device is not too full with all that is demanded. */
+    /** Returns how many bytes have to be freed; 0 if the data device has enough room even for all demanded bytes. */
     public long excess(Volume.Space space, Pressure pressure) {
         if (!hasWatermarks()) {
             return 0;

@@ -16,8 +16,8 @@ import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 
 /**
- * Releases the files for which users have asked, a batch of each user in turn. A request waits until its file is
- * archived. One thread.
+ * Releases the files that users have requested to release. Users take turns, a batch at a time. A request waits until
+ * its file is archived. Not thread-safe.
  */
 public final class ReleaseRequests {
     private static final int BATCH = 1024;
@@ -25,7 +25,7 @@ public final class ReleaseRequests {
     private final Releaser releaser;
     private final RuleBook book;
 
-    /** Where the requests of each user go on in this round; users who are not listed have had theirs. */
+    /** The next index entry of each user in this round. Users who are not listed have finished the round. */
     private final Deque<Marked> round = new ArrayDeque<>();
 
     public ReleaseRequests(Releaser releaser, RuleBook book) {
@@ -85,7 +85,7 @@ public final class ReleaseRequests {
         book.indexes().change(changes, book::failed);
     }
 
-    /** Null if the request is done, or goes on waiting. */
+    /** Returns the failure mark that ends a request; null if the request is done, or keeps waiting. */
     private static @Nullable FailureMark failure(FileStatus file, Releaser.Outcome outcome) {
         return switch (outcome) {
             case NEVER -> FailureMark.NEVER_RELEASED;

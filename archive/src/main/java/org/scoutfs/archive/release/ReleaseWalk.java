@@ -13,8 +13,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Finds files to release on a volume of format version 1, which has no index of those that are online: it follows the
- * index of changed contents, and opens each file. One thread.
+ * Finds files to release on a volume of format version 1, which has no index of online files. It follows the index of
+ * changed contents, and opens each file. Not thread-safe.
  */
 public final class ReleaseWalk {
     private static final SeqEntry END = new SeqEntry(-1L, -1L);
@@ -23,13 +23,17 @@ public final class ReleaseWalk {
     private final Releaser releaser;
     private final AgentLog log;
 
-    /** Where the last release for space ended. */
+    /** The position in the index at which the last release for space ended. */
     private SeqEntry hand = ChangeIndex.START;
 
-    /** Gets what became of a file. */
+    /** Receives the result of each file of a walk. */
     @FunctionalInterface
     interface Seen {
-        /** @return whether to go on */
+        /**
+         * Handles the result of one file.
+         *
+         * @return whether the walk continues
+         */
         boolean goOn(SeqEntry file, Result result);
     }
 
@@ -40,13 +44,12 @@ public final class ReleaseWalk {
     }
 
     /**
-     * Releases the least recently changed files until so many bytes are free, or none is left that may go. Goes on
-     * where it ended the last time, so that those that are gone already are not opened each time, and then through
-     * those before.
+     * Releases the least recently changed files until {@code bytes} are freed, or no candidate is left. It continues
+     * where the last call ended, so that released files are not opened each time, and then wraps around.
      *
-     * @return how many bytes
+     * @return the number of bytes freed
      * @throws FsException if the volume does not answer
-     * @throws IOException if the store does not
+     * @throws IOException if the store does not answer
      */
     public long releaseInOrder(long keepSeconds, long bytes) throws FsException, IOException {
         long[] freed = {0};
@@ -63,9 +66,9 @@ public final class ReleaseWalk {
     }
 
     /**
-     * Releases all files from a place on that may go, the least recently changed first.
+     * Releases all eligible files from a position in the index on, the least recently changed first.
      *
-     * @return false if it ended before the last one
+     * @return false if the walk stopped before the last file
      */
     boolean releaseEach(SeqEntry start, long keepSeconds, Seen seen) throws FsException, IOException {
         return releaseBetween(start, END, keepSeconds, seen);

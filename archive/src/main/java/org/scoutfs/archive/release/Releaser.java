@@ -38,18 +38,18 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.SpaceDemand;
 
 /**
- * Releases files that are due and whose present version is in all stores of their rule. Whether a file is due is
- * decided from its rule, pins and records alone; only then come the {@link CopyCheck}, and the volume's own comparison
- * of the version. One thread.
+ * Releases files that are due and whose present data version is in all stores of their rule. Whether a file is due is
+ * decided from its rule, pins and records alone. Only then does the {@link CopyCheck} run, and finally the volume
+ * compares the data version once more. Not thread-safe.
  */
 public final class Releaser {
-    /** Small files with so many bytes in all are checked together. */
+    /** The total size of the small files that are checked together. */
     private static final long BATCH_BYTES = 8 << 20;
 
-    /** Checked files with so many bytes are freed together, unless programs wait for space. */
+    /** The total size of the checked files that are freed together, unless programs wait for space. */
     private static final long FREED_BYTES = 64 << 20;
 
-    /** While programs wait for space, what was freed is committed so often. */
+    /** The time between two commits of freed space while programs wait for space. */
     private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ArchiveContext context;
@@ -67,40 +67,42 @@ public final class Releaser {
 
     /** How files that are due are released. */
     private enum Way {
-        /** The agents of other hosts may take some. */
+        /** The agents of other hosts may release some of the files. */
         SHARED,
         HERE,
-        /** As for {@link #releaseNamed}. */
+        /** The file was named by an administrator; see {@link #releaseNamed}. */
         NAMED
     }
 
-    /** What became of one file. */
+    /** The outcome of trying to release one file. */
     public enum Outcome {
         RELEASED,
-        /** Nothing of it is on the data device, or it is gone. */
+        /** The file has nothing to release on the data device, or is gone. */
         NOTHING,
-        /** Used too recently. */
+        /** The file is in use, or was used too recently. */
         KEPT,
-        /** Its present version is not archived. */
+        /** The file's present data version is not archived. */
         NOT_ARCHIVED,
-        /** One of its stores does not answer. The log says which. */
+        /** One of the file's stores does not answer. The log says which. */
         STORE_DOWN,
-        /** Its rule keeps it online. */
+        /** The file's rule keeps it online. */
         NEVER,
         PINNED,
-        /** It is being executed. */
+        /** The file is being executed. */
         EXECUTED,
-        /** Its copy does not have the sum that a user has given. */
+        /** The file's copy does not have the sum that a user has given. */
         WRONG_SUM,
-        /** It changed in this moment. */
+        /** The file changed while it was being checked or released. */
         CHANGED,
-        /** A copy is not sound, or the volume does not release it. The log says why. */
+        /** A copy is not sound, or the volume refuses to release the file. The log says why. */
         REFUSED
     }
 
     /**
-     * @param blocks how many it freed
-     * @param keptSeconds how long it will be kept still, if it is not used
+     * The result of trying to release one file.
+     *
+     * @param blocks the number of blocks that were freed
+     * @param keptSeconds how much longer the file stays online if it is not used
      */
     public record Result(Outcome outcome, long blocks, long keptSeconds) {
         boolean isPostponed() {
@@ -116,7 +118,11 @@ public final class Releaser {
         }
     }
 
-    /** @param isStaging whether a file, by inode number, is being staged just now */
+    /**
+     * Creates a releaser.
+     *
+     * @param isStaging whether the file with an inode number is being staged right now
+     */
     public Releaser(ArchiveContext context, LongPredicate isStaging, boolean dryRun) throws FsException {
         this.context = context;
         this.volume = context.volume();
@@ -131,7 +137,7 @@ public final class Releaser {
         this.committedNanos = context.clock().nanoTime();
     }
 
-    /** For a volume without indexes. */
+    /** Returns a walk that finds the files to release on a volume without indexes. */
     public ReleaseWalk walk() {
         return new ReleaseWalk(volume, this, log);
     }
@@ -144,7 +150,7 @@ public final class Releaser {
         return context;
     }
 
-    /** Whether copies are being checked for a release. Any thread. */
+    /** Whether copies are being checked for a release, here or by movers. Thread-safe. */
     public boolean isChecking() {
         return checks.isChecking() || queue.hasFilesAway();
     }
@@ -157,7 +163,10 @@ public final class Releaser {
         return context.isStopped();
     }
 
-    /** Reads when files were staged by other processes. Each store has all that, so one that is down is left out. */
+    /**
+     * Loads the times at which other processes have staged files. Each store has all these times, so a store that is
+     * down is skipped.
+     */
     public void loadUses() throws IOException {
         for (ArchiveStore store : stores.all()) {
             try {
@@ -178,14 +187,15 @@ public final class Releaser {
     /**
      * Releases one file if that is safe.
      *
-     * @param keepSeconds not if it was changed, archived or staged within this time
+     * @param keepSeconds the file stays online if it was changed, archived or staged within this time
      */
     public Result release(long ino, long keepSeconds) throws FsException, IOException {
         return release(ino, keepSeconds, false);
     }
 
     /**
-     * For a file that an administrator has named: its copy counts if the data device has other bytes at that version.
+     * Releases a file that an administrator has named. It is released even if the data device has other bytes than the
+     * copy of the same data version.
      */
     public Result releaseNamed(long ino) throws FsException, IOException {
         return release(ino, 0, true);
@@ -203,11 +213,11 @@ public final class Releaser {
     }
 
     /**
-     * Releases those of some files for which that is safe.
+     * Releases those of the given files that are safe to release.
      *
-     * @param keep how long a file of a rule stays after its last use, or {@link Rule#NEVER}
-     * @param bytes it ends with the file by which so many are due
-     * @return what became of the files, as far as it came
+     * @param keep how long a file with a given rule stays online after its last use, or {@link Rule#NEVER}
+     * @param bytes the goal; no further files are considered once the due files add up to it
+     * @return the results of the files that were considered, in the order of the list
      * @throws IOException if no store answers
      */
     public List<Result> releaseAll(List<FileStatus> files, ToLongFunction<Rule> keep, long bytes)
@@ -215,7 +225,10 @@ public final class Releaser {
         return releaseAll(files, keep, bytes, dryRun ? Way.HERE : Way.SHARED);
     }
 
-    /** As {@link #releaseAll} for all of some files, whenever they were used, and without other hosts. */
+    /**
+     * Releases files like {@link #releaseAll}, but with no goal, regardless of their last use, and without the help of
+     * other hosts.
+     */
     List<Result> releaseHere(List<FileStatus> files) throws FsException, IOException {
         return releaseAll(files, _ -> 0, Long.MAX_VALUE, Way.HERE);
     }
@@ -257,7 +270,7 @@ public final class Releaser {
         }
     }
 
-    /** Small files are checked together, and each other file alone. */
+    /** Divides files into batches to check: small files together, and each other file alone. */
     private static List<List<FileStatus>> batches(List<FileStatus> files) {
         List<List<FileStatus>> batches = new ArrayList<>();
         List<FileStatus> small = new ArrayList<>();
@@ -285,7 +298,7 @@ public final class Releaser {
         try (Ahead<EarlyChecks> ahead = checks.ahead(batches)) {
             for (int i = 0; i < batches.size(); i++) {
                 List<FileStatus> batch = batches.get(i);
-                // A check that was not started ahead may take hours.
+                // Free the checked files first if the next check was not started ahead, because it may take hours.
                 if (!ahead.has(i) || checkedBytes >= (context.pressure().isUrgent() ? BATCH_BYTES : FREED_BYTES)) {
                     freeChecked(checked, results);
                     checked.clear();
@@ -321,7 +334,10 @@ public final class Releaser {
         }
     }
 
-    /** Releases what programs have read of the files that they are still reading, and returns the bytes. */
+    /**
+     * Releases the parts that programs have already read of files that they are still reading. Returns the number of
+     * bytes freed.
+     */
     public long releaseBehindReaders() throws FsException, IOException {
         long blocks = 0;
         for (FileStatus file :
@@ -364,7 +380,7 @@ public final class Releaser {
         Result run() throws FsException, IOException, InterruptedException;
     }
 
-    /** Turns what the volume says of one file into a result. */
+    /** Runs a step on one file, and turns an error of the volume for that file into a result. */
     private @Nullable Result guarded(FileStatus file, FileStep step) throws FsException, IOException {
         try {
             return step.run();
@@ -385,7 +401,8 @@ public final class Releaser {
     }
 
     /**
-     * Returns the files that still have their rules and versions, and nothing that keeps them: a check may take hours.
+     * Returns the checked files that still have the same rule and data version, and that nothing keeps online. They are
+     * read again because a check may take hours.
      */
     private List<FileStatus> stillDue(List<FileStatus> checked, Map<Long, Result> results) throws FsException {
         Map<Long, FileStatus> latest = new HashMap<>();
@@ -405,14 +422,14 @@ public final class Releaser {
         return due;
     }
 
-    /** A request to stage a file withdraws one to release it. */
+    /** Whether a file has a new data version, or has lost its release request, which a stage request withdraws. */
     private static boolean hasChanged(FileFacts before, FileFacts now) {
         return now.version() != before.version()
                 || now.marks(IndexMark.Kind.RELEASE).isEmpty()
                         && !before.marks(IndexMark.Kind.RELEASE).isEmpty();
     }
 
-    /** The volume compares each version once more. */
+    /** Frees the blocks of checked files. The volume compares each data version once more. */
     private void free(List<FileStatus> files, Map<Long, Result> results) throws FsException, IOException {
         List<FileRequest.Item> small = files.stream()
                 .filter(file -> !dryRun
@@ -428,11 +445,12 @@ public final class Releaser {
                     : Objects.requireNonNull(guarded(file, () -> freeAlone(file)));
             results.put(file.ino(), result);
             if (result.outcome == Outcome.RELEASED && !dryRun) {
-                // If it is staged before its next review, the old time of use must not make it due at once.
+                // Remove the online mark. If the file is staged before its next review, the old time would make it due
+                // at once.
                 file.facts()
                         .marks(IndexMark.Kind.ONLINE)
                         .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
-                // The review would change the file once more for this, and the catalog would record it again.
+                // Update the sum now. Otherwise the review would change the file again, and so would the catalog.
                 marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));
             }
         }

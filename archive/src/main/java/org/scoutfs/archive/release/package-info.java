@@ -1,9 +1,9 @@
 /**
- * Releasing: files whose copies are durable and sound give up their space on the data device.
+ * Releasing: frees the space on the data device of files whose copies are durable and sound.
  *
- * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find candidates, and on a volume of format
- * version 1 {@code ReleaseWalk} and {@code AgedFiles} do. All of them go through the one {@code Releaser}, and each
- * file through the one {@code CopyCheck}. So do the {@code ReadParts} of files that programs are reading.
+ * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates; on a volume of format
+ * version 1, {@code ReleaseWalk} and {@code AgedFiles} do. Every release goes through {@code Releaser}, and every file
+ * must first pass {@code CopyCheck}. The same holds for the {@code ReadParts} of files that programs are still reading.
  */
 @NullMarked
 package org.scoutfs.archive.release;

@@ -2,25 +2,28 @@ package org.scoutfs.archive.report;
 
 import java.util.Locale;
 
-/** What an agent counts since it was started. */
+/** The counters that an agent keeps from its start. */
 public enum AgentCount {
     FILES_ARCHIVED,
     BYTES_ARCHIVED,
-    /** They changed while they were copied, and come again by their change. */
+    /** The files that changed while they were being copied. They are archived again because of that change. */
     FILES_CHANGED_WHILE_COPIED,
-    /** They are tried again. */
+    /** The failed attempts to archive a file. Such files are retried. */
     FILES_NOT_ARCHIVED,
     FILES_RELEASED,
     BYTES_RELEASED,
-    /** Policy wanted a file released whose object is missing or damaged. */
+    /** The files that were due but were not released, for example because a copy is missing or damaged. */
     RELEASES_REFUSED,
     FILES_STAGED,
     BYTES_STAGED,
-    /** Store or volume could not be used for the moment; the waiting go on waiting. */
+    /**
+     * The attempts to stage that were postponed, because a store or the volume could not be used for the moment.
+     * Waiting programs keep waiting.
+     */
     STAGES_PUT_OFF,
-    /** Ended with EIO: the archive does not have what they wait for. */
+    /** The waiting operations that failed with EIO, for example because the archive does not have their contents. */
     WAITS_FAILED,
-    /** Ended with ENODATA: the agent does not recall, and the file was not requested. */
+    /** The waiting operations that failed with ENODATA, because recalls are disabled and the file was not requested. */
     WAITS_REFUSED;
 
     String text() {

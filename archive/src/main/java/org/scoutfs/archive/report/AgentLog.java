@@ -13,8 +13,8 @@ import org.scoutfs.cli.progress.LiveLine;
 import org.scoutfs.cli.value.ByteSizes;
 
 /**
- * What an agent tells a person: lines {@code [YYYY-MM-DD HH:MM:SS] text}, problems to standard error; counts; on a
- * terminal one line that says how far it is. All threads.
+ * The log and counters of an agent or a command. It prints lines {@code [YYYY-MM-DD HH:MM:SS] text}, with problems
+ * going to standard error. On a terminal it also shows one line of progress. Thread-safe.
  */
 public final class AgentLog {
     private static final DateTimeFormatter TIME =
@@ -52,14 +52,14 @@ public final class AgentLog {
         stream.flush();
     }
 
-    /** A line without the time. */
+    /** Prints a line to standard output without a timestamp. */
     public synchronized void plain(String text) {
         clearProgress();
         out.println(text);
         out.flush();
     }
 
-    /** What keeps it from its work now. */
+    /** Returns the problems that currently keep the agent from its work. */
     public AgentTroubles troubles() {
         return troubles;
     }
@@ -68,14 +68,14 @@ public final class AgentLog {
         adder(which).add(more);
     }
 
-    /** Counts a file that a store has got. */
+    /** Counts a file that was archived into a store. */
     public void archived(long store, long bytes) {
         count(AgentCount.FILES_ARCHIVED, 1);
         count(AgentCount.BYTES_ARCHIVED, bytes);
         archivedBytes.merge(store, bytes, Long::sum);
     }
 
-    /** Returns the part of {@link AgentCount#BYTES_ARCHIVED} that one store has got. */
+    /** Returns the part of {@link AgentCount#BYTES_ARCHIVED} that went into one store. */
     public long archivedBytes(long store) {
         return archivedBytes.getOrDefault(store, 0L);
     }
@@ -92,7 +92,7 @@ public final class AgentLog {
         return adder;
     }
 
-    /** {@code name value} lines of all counts. */
+    /** Returns a {@code name value} line for each counter. */
     public String countLines() {
         StringBuilder text = new StringBuilder();
         counts.forEach((which, adder) ->
@@ -100,7 +100,7 @@ public final class AgentLog {
         return text.toString();
     }
 
-    /** One sentence. */
+    /** Returns the main counts in one line of text. */
     public String summary() {
         return String.format(
                 Locale.ROOT,

@@ -9,18 +9,21 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.scoutfs.error.Counted;
 
-/** What keeps an agent from its work now, each file or store with its reason: for {@code status}. All threads. */
+/**
+ * The files and stores that currently keep an agent from its work, each with its reason, as {@code status} shows them.
+ * Thread-safe.
+ */
 public final class AgentTroubles {
-    /** How many of each kind a status names. */
+    /** The maximum number of files that a status names for each kind of trouble. */
     public static final int MAX_NAMED = 20;
 
-    /** Of more files only these are remembered. */
+    /** The maximum number of files that are remembered for each kind of trouble. */
     private static final int FILES_MAX = 10_000;
 
     @GuardedBy("this")
     private final Map<ArchiveTrouble, Map<Long, String>> now = new EnumMap<>(ArchiveTrouble.class);
 
-    /** Why the tasks of each store fail. */
+    /** The reasons why tasks fail, by store id and then by task name. */
     @GuardedBy("this")
     private final Map<Long, Map<String, String>> stores = new LinkedHashMap<>();
 
@@ -29,8 +32,10 @@ public final class AgentTroubles {
     private final Map<Long, String> cold = new LinkedHashMap<>();
 
     /**
-     * @param ino of the file
-     * @param what the file's name, and why: a phrase for people
+     * Records a trouble of one file.
+     *
+     * @param ino the file's inode number
+     * @param what the file's name and the reason, as text for people
      */
     public synchronized void report(ArchiveTrouble trouble, long ino, String what) {
         put(now.computeIfAbsent(trouble, made -> new LinkedHashMap<>()), ino, what);
@@ -42,7 +47,11 @@ public final class AgentTroubles {
         }
     }
 
-    /** @param task which of the tasks that work for the store has failed */
+    /**
+     * Records that a task for a store fails.
+     *
+     * @param task the name of the task that has failed
+     */
     public synchronized void storeFails(long store, String task, String why) {
         stores.computeIfAbsent(store, _ -> new LinkedHashMap<>()).put(task, oneLine(why));
     }
@@ -76,7 +85,7 @@ public final class AgentTroubles {
         now.remove(trouble);
     }
 
-    /** The files that have a trouble. */
+    /** Returns the inode numbers of the files that have the given kind of trouble. */
     public synchronized List<Long> of(ArchiveTrouble trouble) {
         return List.copyOf(now.getOrDefault(trouble, Map.of()).keySet());
     }
@@ -89,17 +98,23 @@ public final class AgentTroubles {
         cold.remove(ino);
     }
 
-    /** The first of some, and how many more there are. */
+    /** Returns the text of the first item, followed by the number of further items, as in "; and 3 more files". */
     public static String summary(String first, int count, String noun) {
         return first + (count == 1 ? "" : "; and " + Counted.of(count - 1, "more " + noun));
     }
 
-    /** {@code NAME text} lines: for each kind a summary, the count, and the first {@link #MAX_NAMED}. */
+    /**
+     * Returns the troubles as {@code NAME text} lines: for each kind a summary, the number of files, and the first
+     * {@link #MAX_NAMED} files.
+     */
     public String lines() {
         return lines(_ -> true);
     }
 
-    /** As the other, for the status in one store: without the failures of other stores. */
+    /**
+     * Returns the lines like {@link #lines()}, but with the failures of only the selected stores. It is for the status
+     * in one store.
+     */
     public synchronized String lines(LongPredicate ofStore) {
         StringBuilder text = new StringBuilder();
         List<String> failures = stores.entrySet().stream()

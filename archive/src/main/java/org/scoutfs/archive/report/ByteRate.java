@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.scoutfs.host.HostClock;
 
-/** How fast a count of bytes has grown in the last minute. One thread. */
+/** Measures how fast a byte counter has grown in the last minute. Not thread-safe. */
 public final class ByteRate {
     public static final long WINDOW_SECONDS = 60;
 
@@ -22,7 +22,7 @@ public final class ByteRate {
         samples.add(new Sample(clock.nanoTime(), count.getAsLong()));
     }
 
-    /** Reads the count, and returns the bytes a second. It has to be called several times a minute. */
+    /** Reads the counter, and returns the rate in bytes per second. It must be called several times a minute. */
     public long sample() {
         Sample now = new Sample(clock.nanoTime(), count.getAsLong());
         samples.add(now);

@@ -18,12 +18,16 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * The failure model of a command on many files. A file that the volume refuses, or whose copy is damaged, is named and
- * counted, and the others go on. A file whose copy is cold waits until all have had their turn, so that all restores
- * run at once. Only a store or a mount that is down ends the command. All threads.
+ * Runs a command's action on many files, and handles their failures. A file that the volume refuses, or whose copy is
+ * damaged, is reported and counted, and the command continues. A file whose copy is cold waits until all files have
+ * been tried, so that all restores run at the same time. Only a store or a mount that is down ends the command.
+ * Thread-safe.
  */
 public final class FileRun {
-    /** Some 100 MiB. With more, the command waits for these first. */
+    /**
+     * The maximum number of files that wait for restores, which take about 100 MiB of memory. At this limit, the
+     * command waits for them before it continues.
+     */
     private static final int MAX_COLD = 2_000_000;
 
     private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -35,7 +39,7 @@ public final class FileRun {
     private final Action action;
     private final AtomicLong failed = new AtomicLong();
 
-    /** Files by the object that they wait for. */
+    /** The files that wait for a restore from cold storage, by the name of their object. */
     @GuardedBy("this")
     private Map<String, List<Long>> cold = new LinkedHashMap<>();
 
@@ -45,7 +49,11 @@ public final class FileRun {
     /** What is done with each file. */
     @FunctionalInterface
     public interface Action {
-        /** @throws ColdObjectException after it has ordered the restore */
+        /**
+         * Does the command's work on one file.
+         *
+         * @throws ColdObjectException if the copy is cold; the action must have ordered its restore
+         */
         void on(long ino) throws FsException, IOException;
     }
 
@@ -56,7 +64,7 @@ public final class FileRun {
         this.action = action;
     }
 
-    /** How many files have failed. */
+    /** Returns the number of files that have failed. */
     public long failed() {
         return failed.get();
     }
@@ -64,8 +72,8 @@ public final class FileRun {
     /**
      * Runs the action on a file.
      *
-     * @param path as the user has named it; null for that from the root of the volume
-     * @return whether it is done
+     * @param path the path by which the user has named the file; null to report its path from the root of the volume
+     * @return whether the file is done
      */
     public boolean run(long ino, @Nullable String path) throws FsException, IOException {
         try {
@@ -98,13 +106,13 @@ public final class FileRun {
         return false;
     }
 
-    /** Names and counts a file that has failed. */
+    /** Logs and counts a file that has failed. */
     public void fail(long ino, @Nullable String path, String why) {
         failed.incrementAndGet();
         log.problem((path == null ? volume.name(ino) : path) + ": " + why);
     }
 
-    /** Lets files wait for the restore of an object. */
+    /** Notes files that wait for the restore of an object from cold storage. */
     public synchronized void addCold(String object, List<Long> inos) {
         cold.computeIfAbsent(object, _ -> new ArrayList<>()).addAll(inos);
         coldFiles += inos.size();
@@ -121,13 +129,16 @@ public final class FileRun {
         return all;
     }
 
-    /** Whether {@link #awaitCold} has to come before more files. */
+    /**
+     * Whether too many files wait for restores, so that {@link #awaitCold} must be called before more files are run.
+     */
     public boolean isFull() {
         return coldFiles() >= MAX_COLD;
     }
 
     /**
-     * Waits for the restores, and runs the action on each file whose copy has come. One thread.
+     * Waits for the restores, and runs the action on each file whose copy is restored. Only one thread may call it at a
+     * time.
      *
      * @return the files that are done now
      */
@@ -136,9 +147,10 @@ public final class FileRun {
     }
 
     /**
-     * As {@link #awaitCold()}, for a caller that has a faster way: the action runs on one file of each object.
+     * Waits for the restores like {@link #awaitCold()}, but runs the action on only one file of each object. The caller
+     * handles the other files in a faster way.
      *
-     * @return the files whose copies have come
+     * @return the files whose copies are restored
      */
     public List<Long> awaitRestores() throws FsException, IOException, InterruptedException {
         return awaitCold(true);
@@ -155,7 +167,7 @@ public final class FileRun {
                 log.info("waiting for " + Counted.of(files, "file") + " in " + Counted.of(waiting.size(), "object")
                         + " of cold storage, such as "
                         + volume.name(waiting.values().iterator().next().getFirst())
-                        + "; the restores are ordered, and go on if this command is ended");
+                        + "; the restores are ordered, and continue even if this command is stopped");
             }
             clock.sleep(pause);
             for (List<Long> inos : waiting.values()) {
@@ -165,7 +177,10 @@ public final class FileRun {
         return done;
     }
 
-    /** One request shows whether an object has come, however many files it has. */
+    /**
+     * Retries the files of one object. It stops at the first file that is still cold, because one request shows that
+     * for the whole object.
+     */
     private void poll(List<Long> inos, List<Long> done, boolean firstOnly) throws FsException, IOException {
         for (int i = 0; i < inos.size(); i++) {
             try {

@@ -21,9 +21,10 @@ import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.ListAhead;
 
 /**
- * A trick: of some files that are restored in turn, those with one part are read before their turn, and neighbours in a
- * pack with one request. From a distant bucket that saves a round trip for each file. It orders and reports nothing:
- * {@link StoredBytes} reads what is missing here. One thread.
+ * Reads the contents of files ahead while the files are restored one after another. This is only an optimization, which
+ * saves a round trip per file with a distant bucket. It covers files that consist of one part, and reads neighbours in
+ * a pack with one request. It orders no cold objects and reports no errors: {@link StoredBytes} reads whatever is
+ * missing here. Not thread-safe.
  */
 public final class ContentsAhead implements AutoCloseable {
     private final StoreSet stores;
@@ -33,7 +34,7 @@ public final class ContentsAhead implements AutoCloseable {
     private int current = -1;
     private Map<Long, byte[]> read = Map.of();
 
-    /** Files in one pack, or one file with an object of its own. */
+    /** One read-ahead step: several files in one pack, or one file with an object of its own. */
     private static final class Step {
         final CopyLocation first;
         final Map<Long, List<Copy>> files = new LinkedHashMap<>();
@@ -44,7 +45,7 @@ public final class ContentsAhead implements AutoCloseable {
         }
     }
 
-    /** @param files by inode number, in their order */
+    /** @param files the files by inode number, in the order in which they are restored */
     public ContentsAhead(StoreSet stores, SequencedMap<Long, ContentsChoice.Choice> files) {
         this.stores = stores;
         files.forEach(this::add);
@@ -84,13 +85,16 @@ public final class ContentsAhead implements AutoCloseable {
                 contents.put(
                         ino, reader.readPart(0, MemorySegment.ofArray(bytes)).toArray(ValueLayout.JAVA_BYTE));
             } catch (IOException e) {
-                // The file is read again in its turn, which says what is wrong.
+                // The file is read again when it is restored, and that read reports the error.
             }
         });
         return contents;
     }
 
-    /** Returns the contents of a file, and starts on those that follow it; null if they have to be read. */
+    /**
+     * Returns the contents of a file, and starts reading the files that follow it. Returns null if the caller must read
+     * the file itself.
+     */
     public byte @Nullable [] take(long ino) throws IOException {
         int step = stepOf.getOrDefault(ino, -1);
         if (step > current) {

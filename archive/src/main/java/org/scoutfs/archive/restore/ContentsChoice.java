@@ -25,16 +25,16 @@ import org.scoutfs.format.InodeItem;
 import org.scoutfs.libc.NameText;
 
 /**
- * Chooses the contents of a restored file among its own records and interim copies: the latest version that is not
- * known to be unreadable. One thread.
+ * Chooses the contents of a restored file among its own records and interim copies: the latest data version that is not
+ * known to be unreadable. Not thread-safe.
  *
- * <p>The restored inode keeps only records of exactly these contents. Versions come again after a restore, so any other
- * record, also of a store that is not named, would later claim to cover other bytes.
+ * <p>The restored inode keeps only the records of exactly these contents. Data versions are reused after a restore, so
+ * any other record, even for a store that is not part of the restore, would later claim to cover different bytes.
  */
 public final class ContentsChoice {
     private static final int MAX_UNREADABLE = 1_000_000;
 
-    /** The latest version first, and a record before an interim copy. */
+    /** Sorts the latest data version first, and a record before an interim copy. */
     private static final Comparator<Copy> ORDER = Comparator.<Copy, Long>comparing(
                     copy -> copy.record.version(), (a, b) -> Long.compareUnsigned(b, a))
             .thenComparing(Copy::interim);
@@ -44,20 +44,23 @@ public final class ContentsChoice {
     private final Set<ArchiveStore> down = new HashSet<>();
     private final Map<ArchiveStore, Set<Long>> noted = new HashMap<>();
 
-    /** Some contents in one store. */
+    /** The copy of one data version of a file in one store. */
     public record Copy(ArchiveStore store, ArchiveRecord record, boolean interim) {
-        /** An interim copy may have been read while the file changed, so it is like no other. */
+        /**
+         * Returns whether two copies have the same contents. An interim copy may have been read while the file changed,
+         * so it matches only itself.
+         */
         private boolean hasContentsOf(Copy other) {
             return equals(other) || !interim && !other.interim && isAlike(record, other.record);
         }
     }
 
     /**
-     * What a regular file becomes.
+     * How a regular file is restored.
      *
-     * @param inode with the size, version, time and records of its contents; the very object that was passed if that
-     *     has them
-     * @param copies of these contents, in the order of the stores; none if it is empty
+     * @param inode the inode with the size, data version, time and records of the chosen contents; the same instance
+     *     that was passed in if nothing had to change
+     * @param copies the copies of these contents, in the order of the stores; none if the file is empty
      */
     public record Choice(Outcome outcome, CatalogInode inode, List<Copy> copies) {}
 
@@ -71,18 +74,18 @@ public final class ContentsChoice {
         this.stores = stores;
     }
 
-    /** Whether an attribute is a record or an interim copy, of any store. */
+    /** Returns whether an attribute holds a record or an interim record, of any store. */
     public static boolean isRecord(CatalogInode.Xattr xattr) {
         String name = NameText.decode(xattr.name());
         return name.equals(ArchiveStore.RECORD) || name.startsWith(ArchiveStore.RECORD + ".");
     }
 
-    /** Whether an attribute is an interim copy, of any store. */
+    /** Returns whether an attribute holds an interim record, of any store. */
     public static boolean isInterim(CatalogInode.Xattr xattr) {
         return isRecord(xattr) && NameText.decode(xattr.name()).endsWith(".interim");
     }
 
-    /** What is archived of a file, by the records of all stores. */
+    /** Returns what the archive has of a file's contents, according to its records for all stores. */
     public static Stored stored(long ino, CatalogInode inode) {
         ArchiveRecord latest = null;
         boolean interim = false;
@@ -101,7 +104,9 @@ public final class ContentsChoice {
         return interim && inode.item().size() != 0 ? Stored.INTERIM : Stored.NOT;
     }
 
-    /** Null for a regular file of which the stores have not exactly these contents. */
+    /**
+     * Returns the choice that restores a file exactly; null for a regular file whose exact contents are in no store.
+     */
     public static @Nullable Choice exact(StoreSet stores, long ino, CatalogInode inode) throws IOException {
         Choice chosen = DirentType.REGULAR.isOf(inode.item().mode())
                 ? new ContentsChoice(stores).choose(ino, inode)
@@ -114,13 +119,13 @@ public final class ContentsChoice {
     }
 
     /**
-     * As {@link #choose}, after asking the stores which copies are there. That costs a request for each, so it is done
-     * only where the answer can change the choice.
+     * Chooses like {@link #choose}, but first asks the stores which copies exist. That costs a request per copy, so it
+     * is done only where the answer can change the choice.
      */
     Choice inspect(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = copies(ino, inode);
-        // The prune of one store keeps nothing for the states of another, whose own copy may be the one that is
-        // lacking.
+        // A store's prune keeps nothing for the states of another store, and that other store may be the one without a
+        // copy.
         boolean matters = copies.size() < stores.all().size()
                 || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
         for (Copy copy : copies) {
@@ -154,13 +159,16 @@ public final class ContentsChoice {
         } catch (ObjectException e) {
             return true;
         } catch (IOException e) {
-            // it may well have the copy when it is back
+            // The store may well have the copy when it answers again.
             down.add(store);
             return false;
         }
     }
 
-    /** Inspects no copy, so the answer stays that of {@link #inspect}. */
+    /**
+     * Chooses the contents of a file without asking the stores, so the result stays the same as that of an earlier
+     * {@link #inspect}.
+     */
     Choice choose(long ino, CatalogInode inode) throws IOException {
         return choose(ino, inode, copies(ino, inode));
     }
@@ -214,7 +222,10 @@ public final class ContentsChoice {
         return inode.withItem(item).withXattrs(xattrs).withoutHoles();
     }
 
-    /** None if it is empty: what it held before that does not come back. */
+    /**
+     * Returns the copies of a file, best first. An empty file has none, because its earlier contents must not be
+     * restored.
+     */
     private List<Copy> copies(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = new ArrayList<>();
         for (ArchiveStore store : stores.all()) {
@@ -235,7 +246,10 @@ public final class ContentsChoice {
         return copies;
     }
 
-    /** A version beyond the inode's is of another history: restores of earlier releases have left such records. */
+    /**
+     * Returns whether a record can belong to an inode. A data version above the inode's belongs to another history;
+     * restores by older versions of ScoutFS have left such records.
+     */
     private static boolean isPossible(ArchiveRecord record, InodeItem item) {
         return item.size() != 0
                 && record.size() != 0
@@ -243,7 +257,8 @@ public final class ContentsChoice {
     }
 
     /**
-     * What the heir has got from a retired store replaces its own copy of that version, which prune may have removed.
+     * Adds the copies that an heir has from a retired store. Each replaces the heir's own copy of that data version,
+     * which prune may have removed.
      */
     private void addInherited(Inheritance inherited, long ino, CatalogInode inode, List<Copy> copies)
             throws IOException {
@@ -265,7 +280,10 @@ public final class ContentsChoice {
         return kept;
     }
 
-    /** An interim copy and an inherited one become the records of their stores. */
+    /**
+     * Returns the attributes for the chosen contents. An interim or inherited copy becomes the normal record of its
+     * store.
+     */
     private static List<CatalogInode.Xattr> xattrs(long ino, CatalogInode inode, Copy chosen, List<Copy> same) {
         List<CatalogInode.Xattr> kept = recordsOf(ino, inode, chosen.interim ? null : chosen.record);
         for (Copy copy : same) {
@@ -295,7 +313,7 @@ public final class ContentsChoice {
         }
         InodeItem item = inode.item().copy();
         item.setSize(0);
-        // A program that knows the version that is lost must not take these contents for it.
+        // A new data version keeps programs that knew the lost version from mistaking the empty file for it.
         item.setDataVersion(item.dataVersion() + 1);
         return new Choice(
                 Outcome.UNFILLED, inode.withItem(item).withXattrs(xattrs).withoutHoles(), List.of());

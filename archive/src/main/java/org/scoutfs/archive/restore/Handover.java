@@ -14,23 +14,26 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
-/** Gives a store to another volume. The former owner can still stage from it. */
+/** Transfers the ownership of a store to another volume. The former owner can still stage from it. */
 public final class Handover {
-    /** No volume has this token, so the next agent begins a new history. */
+    /** A history token that no volume has, so that the next agent begins a new history. */
     private static final String TOKEN = "given";
 
     private static final long NO_VOLUME = 0;
 
     private Handover() {}
 
-    /** Whether a volume has owned a store, or was restored in the place of its owner. */
+    /**
+     * Returns whether a volume may adopt a store: it has owned the store before, or was restored to replace the owner.
+     */
     public static boolean mayAdopt(Volume volume, ArchiveStore store) throws FsException {
         return store.isReadBy(volume.fsid()) || Ownership.isSuccessor(volume, store);
     }
 
     /**
-     * Gives a store to a volume that was restored. The state that it was made of becomes the latest one, or that of the
-     * same time if it is of another store: the volume may be lost before its agent has written one.
+     * Gives a store to a restored volume. The restored state becomes the store's latest state, because the volume may
+     * be lost again before its agent has written one. If that state came from another store, this store's state of the
+     * same time is used.
      */
     public static void toRestored(Host host, ArchiveStore store, CatalogState state, long fsid) throws IOException {
         Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
@@ -46,7 +49,7 @@ public final class Handover {
                 catalog.renew(begin);
             }
         } catch (ObjectException e) {
-            // this store's catalog is damaged: the first agent writes a complete state
+            // This store's catalog is damaged. The first agent will write a complete state.
         }
         store.giveTo(fsid);
     }
@@ -58,8 +61,8 @@ public final class Handover {
     }
 
     /**
-     * Takes a retired store from its volume, which can still stage from it. Agents of earlier releases do not know that
-     * it is retired, but they archive only into stores of their volume.
+     * Takes a retired store away from its volume, which can still stage from it. This stops older agents: they do not
+     * know that the store is retired, but they archive only into stores that their volume owns.
      */
     public static void toNoVolume(Volume volume, ArchiveStore store) throws IOException {
         if (Ownership.isOwner(volume, store)) {
@@ -67,7 +70,7 @@ public final class Handover {
         }
     }
 
-    /** Whether a volume has retired a store, and can have it again. */
+    /** Returns whether a volume has retired a store, and so may take it back. */
     public static boolean wasRetiredBy(Volume volume, ArchiveStore store) {
         return store.fsid() == NO_VOLUME && store.isReadBy(volume.fsid());
     }

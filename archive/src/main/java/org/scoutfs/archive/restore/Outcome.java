@@ -2,14 +2,16 @@ package org.scoutfs.archive.restore;
 
 /** Which contents a restored file gets. */
 public enum Outcome {
-    /** Those that it had in the state. */
+    /** The file gets exactly the contents that it had in the state. */
     EXACT(""),
     EARLIER_VERSION("the store has only an earlier version of it"),
     INTERIM("the store has only an interim copy, which was read while the file was in use or lacks its given checksum"),
     EARLIER_FILE("the store has nothing of it, so this is the last file that had its name before"),
-    /** Known without reading: the file keeps its records, since the store may be repaired. */
+    /**
+     * The copy is known to be damaged without reading it. The file keeps its records, since the store may be repaired.
+     */
     DAMAGED("its copy in the store is damaged or missing"),
-    /** The file keeps its records, and can be read when that store is back. */
+    /** The contents are in a missing store. The file keeps its records, and can be read when that store is back. */
     ABSENT("its contents are in a store that is missing"),
     UNFILLED("the store had none of its contents yet, or a rule keeps it out of the archive");
 
@@ -19,12 +21,12 @@ public enum Outcome {
         this.text = text;
     }
 
-    /** Why, for a line that names the file. */
+    /** Returns the reason for this outcome, to be printed after the file's name. */
     public String text() {
         return text;
     }
 
-    /** Whether the file can be read, as far as is known. */
+    /** Returns whether the file gets contents that are readable, as far as is known. */
     public boolean isFilled() {
         return this != DAMAGED && this != ABSENT && this != UNFILLED;
     }

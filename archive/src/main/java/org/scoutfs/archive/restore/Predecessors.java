@@ -21,17 +21,17 @@ import org.scoutfs.format.InodeItem;
 import org.scoutfs.libc.NameText;
 
 /**
- * Finds the last file with contents that a path had in earlier states of the same history, as long as each of them has
- * that path. One thread.
+ * Finds the predecessor of a file that has no archived contents: the last file with contents that had the same path. It
+ * searches the earlier states of the same history, as long as each of them has that path. Not thread-safe.
  *
- * <p>Paths are searched in batches, as a tree: a state costs one reading of each directory on the way to those that are
- * still open. Most unfilled files are new, so the first state ends their search.
+ * <p>Paths are searched in batches, as a tree, so each state costs one read of each directory that leads to an
+ * unresolved path. Most files without contents are new, so their search ends at the first state.
  */
 final class Predecessors {
     private static final int BATCH = 100_000;
     private static final int MAX_STATES = 1000;
 
-    /** Of one batch, in entries that are read: some seconds. */
+    /** The work limit for one batch, in directory entries read. It amounts to some seconds. */
     private static final long MAX_WORK = 30_000_000;
 
     private static final int INODE_WORK = 50;
@@ -45,24 +45,28 @@ final class Predecessors {
     private final Found found;
     private @Nullable List<CatalogState> earlier;
 
-    /** By directory, the names on the way to paths that are still open. */
+    /** For each directory, the names in it that lead to unresolved paths. */
     private Map<TreeName, Map<String, TreeName>> open = new HashMap<>();
 
     private int names;
     private long work;
 
-    /** Receives what is found. */
+    /** Receives the predecessors that are found. */
     @FunctionalInterface
     interface Found {
         /**
-         * A name had this inode.
+         * Reports that a path led to this inode in an earlier state.
          *
-         * @param directory that had the name then
+         * @param directory the directory that contained the name in that state
          */
         void predecessor(TreeName name, CatalogLookup then, long directory, long ino) throws FsException, IOException;
     }
 
-    /** @param ino that the directory's path had in an earlier state */
+    /**
+     * A directory that is to be searched.
+     *
+     * @param ino the inode that the directory's path had in an earlier state
+     */
     private record Directory(TreeName name, long ino) {}
 
     Predecessors(
@@ -80,7 +84,7 @@ final class Predecessors {
         this.found = found;
     }
 
-    /** Searches for a file now, or with the next {@link #flush}. */
+    /** Queues a file for the search, which runs when the batch is full or at the next {@link #flush}. */
     void add(TreeName file) throws FsException, IOException {
         names += insert(open, file);
         if (names >= BATCH) {
@@ -88,7 +92,11 @@ final class Predecessors {
         }
     }
 
-    /** @return how many names are new in the tree */
+    /**
+     * Adds a file's path to a tree.
+     *
+     * @return how many names are new in the tree
+     */
     private static int insert(Map<TreeName, Map<String, TreeName>> tree, TreeName file) {
         int added = 0;
         for (TreeName name = file; name.parent != null; name = name.parent) {
@@ -109,14 +117,14 @@ final class Predecessors {
             try {
                 open = search(catalog.lookup(before, present));
             } catch (ObjectException | CorruptionException e) {
-                // a damaged state is passed over like one that was pruned
+                // A damaged state is skipped, like one that was pruned.
             }
         }
         open.clear();
         names = 0;
     }
 
-    /** Newest first. */
+    /** Returns the earlier states of the same history, newest first. */
     private List<CatalogState> earlier() throws IOException {
         if (earlier == null) {
             List<List<CatalogState>> histories = catalog.histories();
@@ -130,7 +138,10 @@ final class Predecessors {
         return earlier;
     }
 
-    /** A state that a restore has {@linkplain Catalog#renew renewed} has the past of its original. */
+    /**
+     * Returns the state whose earlier states are searched. For a state that a restore has {@linkplain Catalog#renew
+     * renewed}, that is its original.
+     */
     private CatalogState origin(List<List<CatalogState>> histories) {
         return state.seq() != 0
                 ? state
@@ -141,7 +152,11 @@ final class Predecessors {
                         .orElse(state);
     }
 
-    /** @return the paths that the state has, but without contents */
+    /**
+     * Searches one earlier state for the unresolved paths.
+     *
+     * @return the paths that stay unresolved, because the state has them without contents
+     */
     private Map<TreeName, Map<String, TreeName>> search(CatalogLookup then) throws FsException, IOException {
         Map<TreeName, Map<String, TreeName>> left = new HashMap<>();
         Deque<Directory> directories = new ArrayDeque<>(List.of(new Directory(root, root.ino())));
@@ -170,7 +185,10 @@ final class Predecessors {
         return left;
     }
 
-    /** The files of another user's directory must not appear in the one that has taken its name. */
+    /**
+     * Returns whether a directory has the same owner, group and mode as the one that had its name earlier. Otherwise
+     * the files of another user's directory could appear in it.
+     */
     private boolean hasSameAccess(long ino, CatalogLookup then, long earlierIno) throws FsException, IOException {
         if (ino == earlierIno) {
             return true;
@@ -185,7 +203,10 @@ final class Predecessors {
         return a.uid() == b.uid() && a.gid() == b.gid() && a.mode() == b.mode();
     }
 
-    /** The file itself had contents before only if it has lost an interim copy: too rare to spend much on. */
+    /**
+     * Returns whether to read the inode of an earlier entry. The same inode had contents earlier only if it has since
+     * lost an interim copy, which is too rare to spend much work on.
+     */
     private boolean isWorthReading(TreeName name, Entry earlierEntry) {
         return earlierEntry.ino() != name.ino() || work < MAX_WORK / 10;
     }

@@ -14,14 +14,18 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
-/** Stores that were made anew from their cartridges: each has the state that was last written to those it had. */
+/**
+ * Orders stores for a restore when some were rebuilt from their cartridges. A rebuilt store has only the last state
+ * that was written to the cartridges it was rebuilt from.
+ */
 public final class RebuiltStores {
     private RebuiltStores() {}
 
     /**
-     * Sorts stores by their latest states.
+     * Sorts stores by their latest states, newest first.
      *
-     * @throws FsException EINVAL if one was rebuilt and they are not of one volume, as may be in a shared library
+     * @throws FsException EINVAL if a store was rebuilt and the stores belong to different volumes, as can happen in a
+     *     shared library
      */
     public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores, HostClock clock) throws FsException {
         if (stores.size() == 1) {
@@ -53,7 +57,7 @@ public final class RebuiltStores {
         try {
             return StoreHistory.isRebuilt(store.storage());
         } catch (IOException e) {
-            // the restore reports a store that does not answer
+            // The restore itself reports a store that does not answer.
             return false;
         }
     }

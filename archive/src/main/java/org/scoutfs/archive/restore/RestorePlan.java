@@ -26,15 +26,18 @@ import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
 
 /**
- * A state as it is restored, whole or in part. Each regular file has the contents of its {@link ContentsChoice}. A name
- * whose file has none gets its {@linkplain Predecessors predecessor} as that was, with its own number, owner, mode and
- * records, unless that inode still has another name.
+ * Describes how a state is restored, as a whole or in part. Each regular file gets the contents that
+ * {@link ContentsChoice} picks. If a file has none, its name gets its {@linkplain Predecessors predecessor} instead,
+ * with the predecessor's own inode number, owner, mode and records, unless that inode still has another name.
  *
- * <p>Making a plan reads all that the restore needs of the catalog, so damage shows before anything is written. One
- * thread.
+ * <p>Making a plan reads everything that the restore needs from the catalog, so damage is found before anything is
+ * written. Not thread-safe.
  */
 public final class RestorePlan {
-    /** Some 150 MiB. Further names stay unfilled. */
+    /**
+     * The maximum number of names that get a predecessor, which takes about 150 MiB of memory. Further names stay empty
+     * files.
+     */
     private static final int MAX_REPLACED = 500_000;
 
     private final StoreSet stores;
@@ -45,19 +48,19 @@ public final class RestorePlan {
     private final TreeName root = new TreeName(null, CatalogLookup.ROOT);
     private final Predecessors predecessors;
 
-    /** Of a whole volume: the inodes that are not restored as the state has them. */
+    /** The inodes that are restored differently from how the state has them. Only used for a whole volume. */
     private final InodeSet changed = new InodeSet();
 
-    /** Of a whole volume: the files that are not {@link Outcome#EXACT}, and the directories above them. */
+    /** The files that are not {@link Outcome#EXACT}, and the directories above them. Only used for a whole volume. */
     private final InodeSet listed = new InodeSet();
 
-    /** By directory and position, the inode that an entry gets instead of its own. */
+    /** The inodes that replace those of directory entries, by directory and position. */
     private final Map<Long, Map<Long, Long>> replaced = new HashMap<>();
 
-    /** The inodes that come from earlier states, and from which. */
+    /** The inodes that are taken from earlier states, each with its state. */
     private final NavigableMap<Long, CatalogLookup> earlier = new TreeMap<>(Long::compareUnsigned);
 
-    /** How many names inodes have gained by that, or lost. */
+    /** The number of names that each inode has gained through replaced entries; negative if it has lost names. */
     private final Map<Long, Integer> gained = new HashMap<>();
 
     private @Nullable InodeSet existing;
@@ -77,10 +80,10 @@ public final class RestorePlan {
     }
 
     /**
-     * For {@link VolumeFromStore}.
+     * Plans the restore of a whole volume, for {@link VolumeFromStore}.
      *
-     * @param stores whose records count
-     * @param catalog of any of them
+     * @param stores the stores whose records are used
+     * @param catalog the catalog of any of these stores
      */
     public static RestorePlan ofVolume(StoreSet stores, Catalog catalog, CatalogState state)
             throws FsException, IOException {
@@ -90,9 +93,9 @@ public final class RestorePlan {
     }
 
     /**
-     * For {@link #file} and {@link #ino} at and below a path.
+     * Plans the restore of one path. {@link #file} and {@link #ino} then work at and below that path.
      *
-     * @param path as {@link CatalogLookup#path} has found it
+     * @param path the entries that {@link CatalogLookup#path} has found
      */
     public static RestorePlan ofPath(StoreSet stores, Catalog catalog, CatalogState state, List<Entry> path)
             throws FsException, IOException {
@@ -105,7 +108,7 @@ public final class RestorePlan {
         return DirentType.REGULAR.isOf(inode.item().mode());
     }
 
-    @SuppressWarnings("ReferenceEquality") // see Choice
+    @SuppressWarnings("ReferenceEquality") // Choice keeps the same instance if the inode is unchanged.
     private void planVolume() throws FsException, IOException {
         InodeSet all = new InodeSet();
         InodeSet unfilled = new InodeSet();
@@ -178,11 +181,15 @@ public final class RestorePlan {
         }
     }
 
-    /** Whether the state has a name for an inode that has lost one since an earlier state. */
+    /**
+     * Returns whether an inode that has lost a name since an earlier state still has another name in the restored
+     * state.
+     */
     private boolean exists(long ino, CatalogLookup then, boolean sameDirectory) throws FsException, IOException {
         InodeSet all = existing;
         if (all == null) {
-            // Spares a path the reading of the whole state: a rename or a link would have changed the inode.
+            // For a single path, this check avoids reading the whole state: a rename or a link would have changed the
+            // inode.
             CatalogInode is = lookup.inode(ino);
             InodeItem was = Objects.requireNonNull(then.inode(ino)).item();
             if (is == null
@@ -205,17 +212,17 @@ public final class RestorePlan {
         return state;
     }
 
-    /** The state as it was. */
+    /** Returns the state as the catalog has it, without the plan's changes. */
     public CatalogLookup lookup() {
         return lookup;
     }
 
-    /** The inode that an entry of the state gets. */
+    /** Returns the inode number that a directory entry of the state is restored with. */
     public long ino(long directory, Entry entry) {
         return replaced.getOrDefault(directory, Map.of()).getOrDefault(entry.pos(), entry.ino());
     }
 
-    /** What an inode of any type becomes; null if the catalog does not know it. */
+    /** Returns how an inode of any type is restored; null if the catalog does not have it. */
     public @Nullable Choice file(long ino) throws FsException, IOException {
         CatalogInode inode = earlier.getOrDefault(ino, lookup).inode(ino);
         if (inode == null) {
@@ -228,7 +235,7 @@ public final class RestorePlan {
         return earlier.containsKey(ino) ? new Choice(Outcome.EARLIER_FILE, chosen.inode(), chosen.copies()) : chosen;
     }
 
-    /** Of a whole volume: each name whose file is not {@link Outcome#EXACT}. */
+    /** Reports each name whose file is not {@link Outcome#EXACT}. Only for the plan of a whole volume. */
     void list(Consumer<Listed> to) throws FsException, IOException {
         root.walk(lookup, listed::contains, name -> {
             Choice chosen = listed.contains(name.ino())
@@ -241,7 +248,9 @@ public final class RestorePlan {
         });
     }
 
-    /** Of a whole volume: the records of the state, as they are restored. */
+    /**
+     * Visits the catalog records of the state, with the plan's changes applied. Only for the plan of a whole volume.
+     */
     void forEach(CatalogSource.Visitor visitor) throws FsException, IOException {
         long[] last = {0};
         source.forEach(record -> {
@@ -273,7 +282,11 @@ public final class RestorePlan {
         add(ino, chosen, inode.item().nlink(), visitor);
     }
 
-    /** @param links that it has in the state */
+    /**
+     * Passes an inode to the visitor with its new link count, unless it has lost all its names.
+     *
+     * @param links the link count that it has in the state
+     */
     private void add(long ino, Choice chosen, int links, CatalogSource.Visitor visitor)
             throws FsException, IOException {
         int more = gained.getOrDefault(ino, 0);

@@ -10,17 +10,17 @@ import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.error.FsException;
 
-/** Finds the stores of a restore. One place is enough, since each store knows the others. */
+/** Finds the stores for a restore. Naming one store is enough, since each store knows the others. */
 public final class RestoreStores {
     private RestoreStores() {}
 
     /**
      * Opens the other stores that the named ones know.
      *
-     * @param named has opened the stores that the user has named
+     * @param named holds the stores that the user has named, already open
      * @param ofVolume the settings of a mounted volume; {@link ArchiveSettings#NONE} if there is none
-     * @param only whether the other stores are left out, as if they were gone
-     * @return a set whose settings are those for a restored volume
+     * @param only whether to leave out the other stores, as if they were gone
+     * @return the stores, with the settings that a restored volume gets
      */
     public static StoreSet open(StoreOpener named, ArchiveSettings ofVolume, boolean only, long nowSeconds)
             throws FsException, IOException {

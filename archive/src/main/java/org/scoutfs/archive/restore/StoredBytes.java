@@ -17,8 +17,8 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogInode.Run;
 
 /**
- * The contents of a restored file. Its reads fail as those of a {@link CopyReader}. A block is a hole if it has only
- * zeros, unless the state says that the file had it. One thread at a time.
+ * Reads the contents of a restored file from the stores. Reads fail like those of a {@link CopyReader}. A block of only
+ * zeros counts as a hole, unless the state says that it was allocated. Only one thread may use it at a time.
  */
 public final class StoredBytes implements AutoCloseable {
     private static final int BLOCK = 4096;
@@ -38,7 +38,7 @@ public final class StoredBytes implements AutoCloseable {
         this(stores, chosen, null);
     }
 
-    /** @param early all its contents, if they have been read already */
+    /** @param early the file's complete contents if they have been read ahead, else null */
     public StoredBytes(StoreSet stores, Choice chosen, byte @Nullable [] early) {
         this.stores = stores;
         this.copies = copies(chosen);
@@ -70,7 +70,7 @@ public final class StoredBytes implements AutoCloseable {
         return reader;
     }
 
-    /** Makes {@link #part} the one that has an offset. */
+    /** Loads the part that contains an offset into {@link #part}. */
     private void load(long offset) throws IOException {
         long number = offset / ArchiveStore.PART_BYTES;
         if (partAt != number * ArchiveStore.PART_BYTES) {
@@ -83,7 +83,7 @@ public final class StoredBytes implements AutoCloseable {
         }
     }
 
-    /** Of the block that has an offset within {@link #part}. */
+    /** Returns whether the block at an offset is a hole. The offset must be within {@link #part}. */
     private boolean isHole(long offset) {
         long from = (offset & -BLOCK) - partAt;
         long to = Math.min(from + BLOCK, part.byteSize());
@@ -101,7 +101,7 @@ public final class StoredBytes implements AutoCloseable {
         return (offset & -BLOCK) + BLOCK;
     }
 
-    /** The first offset at or after this one that is in no hole; the size if there is none. */
+    /** Returns the first offset at or after the given one that is not in a hole; the file's size if there is none. */
     public long nextData(long offset) throws IOException {
         long at = offset;
         while (at < size) {
@@ -124,7 +124,7 @@ public final class StoredBytes implements AutoCloseable {
         return size;
     }
 
-    /** Ends before the next hole. */
+    /** Reads bytes from an offset, stopping before the next hole, and returns their number. */
     public long read(long offset, MemorySegment to) throws IOException {
         if (offset >= size) {
             return 0;

@@ -12,9 +12,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.libc.NameText;
 
-/** An entry of a state, with the directories above it. Equal only to itself. */
+/** A directory entry in a state, linked to its parent directories. Instances are compared by identity. */
 final class TreeName {
-    /** Null for the root. */
+    /** The parent directory; null for the root. */
     final @Nullable TreeName parent;
 
     final Entry entry;
@@ -22,7 +22,7 @@ final class TreeName {
     /** Receives regular files. */
     @FunctionalInterface
     interface Visitor {
-        /** @return whether to go on */
+        /** @return whether to continue the walk */
         boolean file(TreeName name) throws FsException, IOException;
     }
 
@@ -49,7 +49,7 @@ final class TreeName {
         return NameText.decode(entry.name());
     }
 
-    /** From the root, with a slash at its start. */
+    /** Returns the path from the root, with a leading slash. */
     String path() {
         Deque<String> names = new ArrayDeque<>();
         for (TreeName name = this; name.parent != null; name = name.parent) {
@@ -59,9 +59,10 @@ final class TreeName {
     }
 
     /**
-     * Visits this file, or the regular files below this directory. Does not recurse: users make trees of any depth.
+     * Visits this file, or the regular files below this directory. It uses no recursion, because trees may have any
+     * depth.
      *
-     * @param enters which directories are read
+     * @param enters selects the directories that are read
      */
     void walk(CatalogLookup state, LongPredicate enters, Visitor visitor) throws FsException, IOException {
         InodeSet entered = new InodeSet();

@@ -19,31 +19,31 @@ import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.vfs.LocalVfs;
 
 /**
- * Makes a volume of a {@link RestorePlan}, and writes nothing to the stores: {@link Handover} does. While it is made,
- * the volume has one quorum slot on this machine, so that no other host can mount it, and none has to be there; it gets
- * its own slots in the end.
+ * Creates a volume from a {@link RestorePlan}. It writes nothing to the stores; {@link Handover} does that. During the
+ * restore, the volume has a single quorum slot on this machine, so that no other host can mount it or is needed. It
+ * gets its real slots at the end.
  */
 public final class VolumeFromStore {
     private VolumeFromStore() {}
 
     /**
-     * What was restored.
+     * The counts of what was restored.
      *
-     * @param names in directories
-     * @param earlier names that have got earlier or interim contents
-     * @param empty names that are left empty
+     * @param names all names in directories
+     * @param earlier names that got earlier or interim contents
+     * @param empty names whose files are left empty
      * @param damaged names whose contents are known to be damaged
-     * @param absent names whose contents are in a store that is missing
-     * @param leftOut entries without an inode, and inodes without an entry. A sound catalog has none
+     * @param absent names whose contents are in a missing store
+     * @param leftOut entries without an inode, and inodes without an entry. An intact catalog has none
      */
     public record Result(long inodes, long names, long earlier, long empty, long damaged, long absent, long leftOut) {}
 
-    /** One that only this machine can lead. */
+    /** Returns a quorum slot on the loopback address, so that only this machine can lead the volume. */
     public static String temporarySlot() throws FsException {
         return "0,127.0.0.1," + FreePorts.find(1).getFirst();
     }
 
-    /** Slots as options of commands have them, {@code NR,ADDR,PORT}. */
+    /** Returns the quorum slots in the form that command options use, {@code NR,ADDR,PORT}. */
     public static List<String> slots(QuorumConfig config) {
         return IntStream.range(0, QuorumConfig.SLOTS)
                 .filter(config::isPresent)
@@ -53,11 +53,12 @@ public final class VolumeFromStore {
     }
 
     /**
-     * Puts all files into a new volume, offline, and lets it stage from the stores. Durable on return.
+     * Creates all files, offline, in a new volume, and lets that volume stage from the stores. The result is durable on
+     * return.
      *
-     * @param plan {@link RestorePlan#ofVolume}
-     * @param volume the same mount as the {@code vfs}
-     * @param listed receives each name that has not got the contents that it had in the state
+     * @param plan from {@link RestorePlan#ofVolume}
+     * @param volume the same mount as {@code vfs}
+     * @param listed receives each name that did not get the contents that it had in the state
      * @throws IOException if the catalog cannot be read
      */
     public static Result fill(

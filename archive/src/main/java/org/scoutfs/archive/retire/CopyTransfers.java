@@ -30,42 +30,42 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.bulk.FileFacts;
 
 /**
- * Does the transfers that give the heir one copy of a retiring store, and notes nothing. All threads, so that many are
- * in flight.
+ * Transfers single copies from a retiring store to its heir. The caller records the results. Thread-safe, so that many
+ * transfers can be in flight.
  */
 final class CopyTransfers {
     private final StoreSet stores;
     private final ArchiveStore store;
     private final ArchiveStore heir;
 
-    /** What the heir was known to have before: the list of the group, by the keys of the copies. */
+    /** The copies of this group of inodes that the heir was already known to have, by their keys. */
     private final Map<String, ArchiveRecord> listed;
 
     private final Map<Long, FileFacts> files;
 
-    /** The heir's small copies that were read together, and are sound. */
+    /** The locations of the heir's small copies that were read in bulk and found intact. */
     private final Set<CopyLocation> sound = new HashSet<>();
 
     private final Set<String> presentPacks = ConcurrentHashMap.newKeySet();
 
-    /** What became of one copy. */
+    /** The result of transferring one copy. */
     sealed interface Outcome {}
 
-    /** The heir had a sound copy of these contents. */
+    /** The heir already had an intact copy of these contents. */
     record Found(ArchiveRecord record) implements Outcome {}
 
-    /** The heir has got an object for it, which was read back. */
+    /** The copy was written to the heir as an object of its own, and read back. */
     record Written(CopyLocation place) implements Outcome {}
 
-    /** It was read, and goes into a pack. */
+    /** The copy is small and was read into memory. The caller adds it to a pack. */
     record Small(PackWriter.Encoded object) implements Outcome {}
 
     record Unreadable(IOException why) implements Outcome {}
 
-    /** The heir lacks it, and it was not to be read now. */
+    /** The heir lacks the copy, but reading it was not allowed in this pass. */
     record Postponed() implements Outcome {}
 
-    /** Reads the small copies that the heir may have of a group. */
+    /** Prepares the transfers for a group of inodes, by checking the small copies that the heir may already have. */
     CopyTransfers(
             StoreSet stores,
             ArchiveStore store,
@@ -90,14 +90,18 @@ final class CopyTransfers {
         }
     }
 
-    /** Returns how many bytes {@link #transfer} will probably move; 0 if it is not worth a thread. */
+    /** Returns how many bytes {@link #transfer} will probably move; 0 if it needs no thread of its own. */
     long bytes(Needed copy) {
         boolean known = listed.containsKey(Inheritance.key(copy.record()))
                 || copy.twins().stream().anyMatch(twin -> sound.contains(twin.place()));
         return known ? 0 : copy.record().size();
     }
 
-    /** @param reads whether the retiring store may be asked for it */
+    /**
+     * Finds an intact copy in the heir, or else copies it from the retiring store.
+     *
+     * @param reads whether the retiring store may be read now
+     */
     Outcome transfer(Needed copy, boolean reads) throws IOException {
         FileFacts file = files.get(copy.record().object().ino());
         List<ArchiveRecord> candidates = new ArrayList<>(copy.twins());
@@ -114,7 +118,11 @@ final class CopyTransfers {
         return reads ? copy(copy, file) : new Postponed();
     }
 
-    /** @param wasRead whether this or an earlier run has read it back already */
+    /**
+     * Returns whether the heir has an intact copy at a location.
+     *
+     * @param wasRead whether this or an earlier run has already read it back
+     */
     private boolean isSound(CopyLocation place, boolean wasRead) throws IOException {
         try {
             if (sound.contains(place) || wasRead && presentPacks.contains(place.object())) {
@@ -136,7 +144,7 @@ final class CopyTransfers {
         try (StoredObject object = heir.open(place)) {
             object.readAll();
         } catch (ColdObjectException e) {
-            // The server has compared its checksum, and inspect its length.
+            // A cold object cannot be read back. The server has checked its checksum, and inspect() its length.
         }
     }
 
@@ -167,7 +175,7 @@ final class CopyTransfers {
         }
     }
 
-    /** Any other store with the same contents stands in for a damaged or cold copy. */
+    /** Opens a copy for reading. If it is damaged or cold, any other store with the same contents is read instead. */
     private CopyReader open(Needed needed, @Nullable FileFacts file) throws Copier.SourceException {
         List<Copy> copies = new ArrayList<>();
         needed.places().forEach(place -> copies.add(new Copy(store, place)));

@@ -45,12 +45,15 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 
 /**
- * Gives the heir the contents of a retiring store, a group of inodes at a time. Each copy in the heir is read back,
- * whether it had that already or gets it now. Then come the list of the group, and the records of its files. One
- * thread.
+ * Copies the contents of a retiring store to its heir, one group of inodes at a time. Each copy in the heir is read
+ * back, whether the heir already had it or gets it now. Then the list for the group is written, and then the records of
+ * its files are set. Not thread-safe.
  */
 final class InheritedCopies {
-    /** So much is ordered from cold storage or tape in one pass. What comes from tape takes room in the store. */
+    /**
+     * The maximum number of bytes that one pass orders from cold storage or tape. Contents that come from tape take up
+     * room in the store.
+     */
     private static final long MAX_ORDERED_BYTES = 256L << 30;
 
     private static final int MAX_ATTEMPTS = 100;
@@ -69,7 +72,7 @@ final class InheritedCopies {
     private long cold;
     private final AtomicLong orderedBytes = new AtomicLong();
 
-    /** The copies of one group on their way. */
+    /** The copies of one group of inodes while they are being transferred. */
     private static final class Group implements AutoCloseable {
         final Map<String, ArchiveRecord> list;
         final Map<Long, FileFacts> files = new HashMap<>();
@@ -90,7 +93,7 @@ final class InheritedCopies {
         }
     }
 
-    /** @param locked whether prune is still kept from both stores */
+    /** @param locked returns whether both stores are still locked against prune */
     InheritedCopies(ArchiveContext context, ArchiveStore store, Inheritance inheritance, BooleanSupplier locked)
             throws FsException {
         this.context = context;
@@ -103,13 +106,15 @@ final class InheritedCopies {
         this.locked = locked;
     }
 
-    /** Whether a record has the present contents of its file, or those of its offline blocks. */
+    /**
+     * Returns whether a record refers to the current contents of its file, or to the contents of its offline blocks.
+     */
     static boolean isNeeded(FileFacts file, ArchiveRecord record) {
         return record.covers(VolumeFile.State.of(file))
                 || FileStatus.seenByUser(file).offlineCopies().contains(record);
     }
 
-    /** Whether two records that one inode has at one time are of the same contents. */
+    /** Returns whether two records, which one inode has at the same time, refer to the same contents. */
     static boolean isTwin(ArchiveRecord one, ArchiveRecord other) {
         return one.version() == other.version()
                 && one.size() == other.size()
@@ -130,7 +135,7 @@ final class InheritedCopies {
         return failed.size();
     }
 
-    /** Copies what can be read now, and returns how many copies are cold. */
+    /** Transfers all copies that can be read now, and returns how many must wait for cold storage or tape. */
     long pass(NeededCopies needed) throws FsException, IOException {
         cold = 0;
         orderedBytes.set(0);
@@ -165,7 +170,7 @@ final class InheritedCopies {
     private void transfer(List<Needed> copies, CopyTransfers transfers, Group group, long percent) throws IOException {
         ListAhead<Needed, CopyTransfers.Outcome> steps = new ListAhead<>(
                 copies, transfers::bytes, copy -> transfers.transfer(copy, orderedBytes.get() < MAX_ORDERED_BYTES));
-        // The media of a drive are ordered in the order of the copies.
+        // A store with drives is read serially, so that its cartridges are requested in the order of the copies.
         StoreLink link = store.layout().needsDrives() ? StoreLink.serial() : stores.slowestLink();
         try (Ahead<CopyTransfers.Outcome> ahead = new Ahead<>(link, steps)) {
             for (int i = 0; i < copies.size(); i++) {
@@ -211,7 +216,7 @@ final class InheritedCopies {
         try {
             SmallObjects.readExactly(heir.storage(), places);
         } catch (ColdObjectException e) {
-            // The server has compared its checksum, and inspect its length.
+            // A cold pack cannot be read back. The server has checked its checksum, and inspect() its length.
         }
         group.packed.forEach((key, record) -> written(key, record, group));
         group.packed.clear();
@@ -242,7 +247,7 @@ final class InheritedCopies {
                 cold++;
                 orderedBytes.addAndGet(record.size());
             }
-            // The prune of this store keeps nothing for the states of others.
+            // Only states of other stores refer to this copy, so this store's prune was free to delete it.
             case MissingObjectException _ when !needed.kept() -> {}
             case ObjectException _ -> {
                 failed.add(Inheritance.key(record));
@@ -254,7 +259,7 @@ final class InheritedCopies {
         }
     }
 
-    /** Gives files the heir's records, if they need the contents and have no sound copy there. */
+    /** Sets the heir's record on each file that needs these contents and has no intact copy in the heir yet. */
     private void record(Group group) throws FsException {
         Map<FileFacts, ArchiveRecord> records = new LinkedHashMap<>();
         List<FileRequest.Item> unchanged = new ArrayList<>();
@@ -278,7 +283,7 @@ final class InheritedCopies {
 
     private void recordAlone(FileFacts file, ArchiveRecord next) throws FsException {
         try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
-            // A file that changes in its online blocks still needs these contents for the offline ones.
+            // A file whose online blocks are being changed still needs these contents for its offline blocks.
             for (int attempt = 0; !isSuperseded(file.ino(), open, next); attempt++) {
                 if (next.setIn(volume, open, heir, open.state().version())) {
                     return;
@@ -286,7 +291,7 @@ final class InheritedCopies {
                 if (attempt == MAX_ATTEMPTS) {
                     throw new FsException(
                             Errno.EAGAIN,
-                            volume.name(file.ino()) + " changes all the time",
+                            volume.name(file.ino()) + " keeps changing, so the record of its new copy cannot be set",
                             new Advice("stage it, and repeat this command"));
                 }
             }
@@ -297,7 +302,7 @@ final class InheritedCopies {
         }
     }
 
-    /** Whether the agent has given the heir a later version meanwhile. */
+    /** Returns whether the agent has meanwhile archived a later data version of the file to the heir. */
     private boolean isSuperseded(long ino, VolumeFile file, ArchiveRecord next) throws FsException {
         ArchiveRecord present = ArchiveRecord.of(ino, file, heir);
         return present != null && Long.compareUnsigned(present.version(), next.version()) > 0;

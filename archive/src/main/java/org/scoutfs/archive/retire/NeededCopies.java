@@ -29,7 +29,10 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
-/** The copies in a retiring store that files or states name, in the order of their inodes and in bounded memory. */
+/**
+ * Lists the copies in a retiring store that files or states refer to, sorted by inode number. Its memory use is
+ * bounded.
+ */
 final class NeededCopies implements AutoCloseable {
     private static final long MEMORY_BYTES = 48 << 20;
 
@@ -37,22 +40,28 @@ final class NeededCopies implements AutoCloseable {
     private final ArchiveStore store;
     private final Inheritance inheritance;
 
-    /** Lines of the inode number, the record, the heir's record or nothing, and whether the store must have it. */
+    /**
+     * One line for each reference: the inode number, the record, the heir's record (or nothing), and whether the store
+     * must have the copy.
+     */
     private final SortedLines lines = new SortedLines(MEMORY_BYTES);
 
     private long added;
 
     /**
-     * @param places of these contents in the store; a repair leaves several
-     * @param twins what the heir had of the same contents at some time
-     * @param kept false if only the states of other stores name it, for which the prune of this one keeps nothing
+     * One copy that the heir needs.
+     *
+     * @param places the locations of these contents in the store; a repair leaves several
+     * @param twins the records of the same contents that the heir had at some time
+     * @param kept false if only states of other stores refer to the copy, so that this store's prune may have deleted
+     *     it
      */
     record Needed(ArchiveRecord record, Set<CopyLocation> places, Set<ArchiveRecord> twins, boolean kept) {}
 
-    /** Takes the copies of one group of inodes. */
+    /** Receives the copies, one group of inodes at a time. */
     @FunctionalInterface
     interface Visitor {
-        /** @param percent of all copies that came before */
+        /** @param percent the progress: the share of all copies that came before this group */
         void group(long number, Collection<Needed> copies, long percent) throws FsException, IOException;
     }
 
@@ -62,7 +71,7 @@ final class NeededCopies implements AutoCloseable {
         this.inheritance = inheritance;
     }
 
-    /** Adds the copies that the files of the volume name. */
+    /** Adds the copies that the files of the volume refer to. */
     void addPresent() throws FsException, IOException {
         FileStatuses statuses = new FileStatuses(context);
         Volume volume = context.volume();
@@ -77,7 +86,7 @@ final class NeededCopies implements AutoCloseable {
                 }
             }
         }
-        // The index lacks what is being written, and what the last transactions have changed.
+        // The index lacks files that are being written, and the changes of the last transactions.
         try (CommittedChanges changes = volume.changes()) {
             if (changes != null) {
                 changes.read(stable, record -> {
@@ -92,7 +101,10 @@ final class NeededCopies implements AutoCloseable {
         }
     }
 
-    /** Adds the copies that the store's states name, as the heir has them, and those of the other stores. */
+    /**
+     * Adds the copies that states refer to: the retiring store's states, as copied to the heir, and the states of the
+     * other stores.
+     */
     void addPast() throws FsException, IOException {
         new Catalog(inheritance.storage(), context.clock()).forEachInode((_, ino, inode) -> add(ino, inode, true));
         for (ArchiveStore other : context.stores().answering()) {
@@ -117,7 +129,11 @@ final class NeededCopies implements AutoCloseable {
         add(record, null, true);
     }
 
-    /** @param heirs the heir's record in the same inode at the same time */
+    /**
+     * Adds one reference to a copy.
+     *
+     * @param heirs the record for the heir that the same inode had at the same time
+     */
     private void add(ArchiveRecord record, @Nullable ArchiveRecord heirs, boolean kept) throws IOException {
         boolean twin = heirs != null && InheritedCopies.isTwin(record, heirs);
         lines.add(HexFormat.of().toHexDigits(record.object().ino()) + "|" + record.text() + "|"

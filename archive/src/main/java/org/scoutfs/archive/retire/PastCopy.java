@@ -20,19 +20,22 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
-/** Copies the catalog and the history of a store. */
+/** Copies the catalog and the {@link StoreHistory} of a store. */
 final class PastCopy {
     private static final int BUFFER_BYTES = 4 << 20;
 
     private PastCopy() {}
 
-    /** Returns how many states the destination has afterwards. A state is written after its segments. */
+    /**
+     * Copies all states that the destination lacks, each after its segments. Returns how many states the destination
+     * has afterwards.
+     */
     static int copy(ObjectStorage from, ObjectStorage to, HostClock clock, AgentLog log) throws IOException {
         Catalog source = new Catalog(from, clock);
         Set<CatalogState> done = new HashSet<>(new Catalog(to, clock).states());
         Set<String> segments = new HashSet<>();
         Set<CatalogState> damaged = new HashSet<>();
-        // A merge may replace a state meanwhile, so the list is read until none has gone.
+        // A merge may replace a state meanwhile, so the loop repeats until no listed state has disappeared.
         for (boolean replaced = true; replaced; ) {
             replaced = false;
             List<CatalogState> states = source.states();

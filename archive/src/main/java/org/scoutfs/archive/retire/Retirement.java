@@ -30,11 +30,14 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.ShownText;
 
-/** One run of {@code scoutfs archive store retire}. It goes on where an earlier one has ended. One thread. */
+/** One run of {@code scoutfs archive store retire}. It resumes where an earlier run has stopped. Not thread-safe. */
 public final class Retirement {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** An agent confirms within seconds. Its position stands still for so long only during a very large copy. */
+    /**
+     * How long to wait for an agent that shows no progress. An agent confirms within seconds, and its position stays
+     * unchanged this long only during a very large copy.
+     */
     private static final long AGENT_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private static final long FIRST_COLD_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -51,11 +54,11 @@ public final class Retirement {
     /**
      * What a run has done.
      *
-     * @param failed the copies and states that could not be read; the store is retired only if there are none
+     * @param failed the number of copies and states that could not be read; the store is retired only if it is 0
      */
     public record Result(long copies, long bytes, int states, long failed) {}
 
-    /** @param context has both stores open */
+    /** @param context must have both stores open */
     public Retirement(ArchiveContext context, ArchiveStore store, ArchiveStore heir) {
         this.context = context;
         this.volume = context.volume();
@@ -66,7 +69,11 @@ public final class Retirement {
         this.inheritance = new Inheritance(heir, store.id());
     }
 
-    /** @throws FsException EBUSY if prune or an agent is in the way */
+    /**
+     * Copies everything that is needed to the heir, and retires the store if nothing failed.
+     *
+     * @throws FsException EBUSY if a prune or an agent is using the store
+     */
     public Result run() throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
         requireNoEarlierAgent();
@@ -99,7 +106,7 @@ public final class Retirement {
         }
     }
 
-    /** Such an agent knows nothing of the settings, and may get the lock at any time. */
+    /** Throws if an older agent may be running. It ignores the settings, and may take the store's lock at any time. */
     private void requireNoEarlierAgent() throws FsException, IOException {
         for (AgentStatuses.Status status : store.statuses().list()) {
             if (!status.knows(ArchiveStore.VERSION) && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
@@ -117,7 +124,7 @@ public final class Retirement {
         if (held == null) {
             throw new FsException(
                     Errno.EBUSY,
-                    "a prune or another retire works on " + of.location(),
+                    "a prune or another 'archive store retire' is running on " + of.location(),
                     new Advice("wait until it has ended"));
         }
         return held;
@@ -131,7 +138,9 @@ public final class Retirement {
                 if (known.id() == store.id()) {
                     if (state == KnownStore.State.RETIRED && known.state() == KnownStore.State.ACTIVE) {
                         throw new FsException(
-                                Errno.ECANCELED, "the store " + known.shown() + " was taken back meanwhile");
+                                Errno.ECANCELED,
+                                "the store " + known.shown()
+                                        + " was taken back into use meanwhile, so it is not retired");
                     }
                     next = next.with(known.withState(state, now).withHeir(heir.id()));
                 } else if (known.heir() == store.id() && state == KnownStore.State.RETIRED) {
@@ -143,7 +152,10 @@ public final class Retirement {
         context.stores().publish(volume, settings, log);
     }
 
-    /** Until then a file may still get its only copy in this store. Media in drives are read by that agent, too. */
+    /**
+     * Waits until the store's agent confirms that the store is retiring. Until then, a file may still get its only copy
+     * in this store. A store with drives needs a running agent anyway, because that agent reads the cartridges.
+     */
     private void awaitConfirmation() throws FsException, IOException, InterruptedException {
         long start = clock.nanoTime();
         boolean needsAgent = store.layout().needsDrives();
@@ -167,7 +179,10 @@ public final class Retirement {
         }
     }
 
-    /** The agent of a new store copies the present files itself. This only keeps both from doing that. */
+    /**
+     * Waits while the heir's agent is still copying the volume's current files to the heir. This only avoids copying
+     * them twice.
+     */
     private void awaitHeirsAgent() throws FsException, IOException, InterruptedException {
         long end = volume.stableSeq();
         StorePosition seen = null;
@@ -207,7 +222,7 @@ public final class Retirement {
         }
     }
 
-    /** Gives the heir what the store has itself inherited, and returns the number of its states. */
+    /** Passes on to the heir what the retiring store has itself inherited, and returns the number of states in it. */
     private int passOn(Inheritance earlier) throws IOException {
         Inheritance next = new Inheritance(heir, earlier.retired());
         for (long group : earlier.groups()) {

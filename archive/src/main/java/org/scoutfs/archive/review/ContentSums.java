@@ -14,20 +14,20 @@ import org.scoutfs.format.Marks;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
- * The sums of contents that neither the used space nor a backlog shows. Each file adds its blocks with a mark, so a sum
- * follows removals and snapshots by itself, and costs one lookup.
+ * The totals of offline and of excluded contents, which neither the used space nor a backlog shows. Each file adds its
+ * blocks through a mark, so a total follows removals and snapshots automatically, and reading it costs one lookup.
  *
- * @param offlineBytes what only the stores have
- * @param excludedBytes what is on the data device, and is kept out of all stores by a rule
+ * @param offlineBytes the bytes that are only in the stores
+ * @param excludedBytes the bytes on the data device that a rule excludes from all stores
  */
 public record ContentSums(long offlineBytes, long excludedBytes) {
-    /** The first number of both totals. The second one tells them apart. */
+    /** The first number in the keys of both totals. The second number distinguishes them. */
     private static final long TOTAL = IndexMark.Kind.ONLINE.major();
 
     private static final String OFFLINE = Marks.TOTAL + "offline." + TOTAL + ".0.0";
     private static final String EXCLUDED = Marks.TOTAL + "excluded." + TOTAL + ".1.0";
 
-    /** Returns null until the review has counted all files. */
+    /** Reads the totals from the volume. Returns null until the review has counted all files. */
     public static @Nullable ContentSums read(Volume volume, VolumeIndexes indexes) throws FsException {
         if (!ReviewPosition.read(volume).hasSums()) {
             return null;
@@ -44,12 +44,15 @@ public record ContentSums(long offlineBytes, long excludedBytes) {
         return Math.clamp(blocks, 0, Long.MAX_VALUE / VolumeFile.BLOCK) * VolumeFile.BLOCK;
     }
 
-    /** Returns the change by which a file counts with so many offline blocks; none if it does. */
+    /** Returns the change that makes a file count with this number of offline blocks; empty if it already does. */
     public static List<AttributeChange> offline(FileFacts file, long blocks) {
         return change(file, OFFLINE, blocks);
     }
 
-    /** As {@link #offline}, for the blocks that a rule keeps out of all stores. */
+    /**
+     * Returns the change that makes a file count with this number of blocks that a rule excludes from all stores; empty
+     * if it already does.
+     */
     static List<AttributeChange> excluded(FileFacts file, long blocks) {
         return change(file, EXCLUDED, blocks);
     }

@@ -18,15 +18,18 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.IndexMark.Kind;
 import org.scoutfs.format.Marks;
 
-/** The changes by which the marks of one regular file become what they should be. None if they are. */
+/** Computes the changes that bring the marks of one regular file up to date. There are none if the marks are right. */
 final class FileReview {
-    /** The file has a stage request that stands for {@link GatewayFlags#STAGING}. */
+    /**
+     * The name of the mark that says that a stage request was already set for the file's {@link GatewayFlags#STAGING}
+     * flag.
+     */
     private static final String FLAG_TAKEN = Marks.PLAIN + "flag_taken";
 
-    /** From a record to its review, at most, while the review is current. */
+    /** The longest time from setting a record to the review of its file, while the review is up to date. */
     private static final long LAG_SECONDS = 60;
 
-    /** How long a file stays online that the gateway has restored. */
+    /** How long a file stays pinned after it was staged for the gateway. */
     private static final long RESTORED_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final Set<FailureMark> STAGE_FAILURES =
@@ -45,7 +48,7 @@ final class FileReview {
         this.now = now;
     }
 
-    /** Whether it has a mark, after the changes, that depends on its rule. */
+    /** Whether the file will have a mark that depends on its rule once the changes are applied. */
     boolean dependsOnRule() {
         return isCandidate() || !facts.marks(Kind.EXCLUDED).isEmpty();
     }
@@ -54,13 +57,17 @@ final class FileReview {
         return facts.stat().onlineBlocks() > 0 && !copies.isEmpty();
     }
 
-    /** Whether it has no copy, and its rule wants none. */
+    /** Whether the file has no copy, and its rule requires none. */
     private boolean isInNoStore() {
         Set<Long> named = file.rule().stores();
         return named != null && named.isEmpty() && copies.isEmpty();
     }
 
-    /** @param currentSeconds as {@link ReviewPosition#currentSeconds} */
+    /**
+     * Returns the changes of the file's marks.
+     *
+     * @param currentSeconds see {@link ReviewPosition#currentSeconds}
+     */
     List<AttributeChange> changes(List<ArchiveStore> stores, long currentSeconds) {
         replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(online(stores, currentSeconds)) : List.of());
         replace(facts.marks(Kind.EXCLUDED), exclusions());
@@ -71,7 +78,10 @@ final class FileReview {
         return changes;
     }
 
-    /** New marks come first: after a crash in between, the file is in an index twice and not missing. */
+    /**
+     * Adds the changes that replace the present marks by the wanted ones. New marks are added first, so that a crash in
+     * between leaves the file in an index twice, and not missing.
+     */
     private void replace(List<IndexMark> present, List<IndexMark> wanted) {
         wanted.stream()
                 .filter(mark -> !present.contains(mark))
@@ -81,7 +91,10 @@ final class FileReview {
                 .forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
     }
 
-    /** Staging leaves no time in a file. But one that should have been marked long ago was offline until now. */
+    /**
+     * Returns the online mark that the file should have. Staging leaves no timestamp, but a file that should have been
+     * marked long ago must have been offline until now, and counts as used now.
+     */
     private IndexMark online(List<ArchiveStore> stores, long currentSeconds) {
         long ageClass = AgeClass.of(file, now);
         List<IndexMark> before = facts.marks(Kind.ONLINE);
@@ -96,7 +109,10 @@ final class FileReview {
         return copies.stream().mapToLong(ArchiveRecord::archivedSeconds).max().orElse(0);
     }
 
-    /** The archiver of a store makes them. They need no store here, which may be away. */
+    /**
+     * Returns the exclusion marks that the file should keep, updated for its present rule. Only the archiver of a store
+     * creates such marks. This needs no open store, because the store may be unavailable.
+     */
     private List<IndexMark> exclusions() {
         Set<Long> named = file.rule().stores();
         List<IndexMark> wanted = new ArrayList<>();
@@ -138,7 +154,8 @@ final class FileReview {
     }
 
     /**
-     * The client of the gateway comes for the file when it next polls. The pin counts towards the limit of the owner.
+     * Pins a file that was staged for the gateway, because its client fetches the file only at its next poll. The pin
+     * counts towards the owner's limit.
      */
     private void pinRestored() {
         long uid = Integer.toUnsignedLong(facts.stat().uid());
@@ -151,7 +168,9 @@ final class FileReview {
         }
     }
 
-    /** It was released in the moment of its pin, or by another program. */
+    /**
+     * Requests staging for a pinned file that is offline. It was released just as it was pinned, or by another program.
+     */
     private void stagePinned() {
         if (file.pinnedUntil() > now
                 && facts.stat().offlineBlocks() > 0

@@ -20,9 +20,10 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;
 
 /**
- * Finds the files below a directory that was moved to other rules: no index shows them. Each directory above a file
- * whose marks depend on its rule notes its {@link PathState}. If that is no longer true, the directory is marked as
- * moved until its entries were reviewed; so a move between places with the same rules costs nothing. One thread.
+ * Finds the files below a directory that was moved to where other rules apply, because no index shows these files. Each
+ * directory above a file whose marks depend on its rule stores its {@link PathState} in a mark. If that value is out of
+ * date, the directory is marked as moved until its entries have been reviewed. So a move between paths with the same
+ * rules costs nothing. Not thread-safe.
  */
 final class MovedDirectories {
     private static final String STATE = Marks.PLAIN + "rules";
@@ -45,9 +46,9 @@ final class MovedDirectories {
     }
 
     /**
-     * The changes that the directories of a batch need.
+     * Returns the changes of marks that the directories of a batch need.
      *
-     * @param dependent its files whose marks depend on their rules
+     * @param dependent the files of the batch whose marks depend on their rules
      */
     List<AttributeChange> changes(RuleBook.Batch batch, List<FileFacts> dependent, long now) {
         String rules = batch.rules().id() + " ";
@@ -71,7 +72,7 @@ final class MovedDirectories {
         directories.forEach((ino, directory) -> {
             String state = rules + directory.state().digest();
             if (!noted(directory).equals(state)) {
-                // under new rules all marked files are reviewed anyway
+                // No mark is needed if the rules have changed, because all marked files are then reviewed anyway.
                 if (noted(directory).startsWith(rules)) {
                     changes.add(AttributeChange.add(
                             ino, new IndexMark(IndexMark.Kind.MOVED, now, ++moves & IndexMark.MAX_NUMBER)));
@@ -86,7 +87,10 @@ final class MovedDirectories {
         return Objects.requireNonNullElse(directory.facts().attribute(STATE), "");
     }
 
-    /** The next entries of moved directories, to be reviewed before the next call. None if there are no more. */
+    /**
+     * Returns the next entries of moved directories; empty if there are no more. The caller must review them before the
+     * next call.
+     */
     List<Long> next() throws FsException {
         for (Marked directory = listed == null ? begin() : listed; directory != null; directory = begin()) {
             List<FileCalls.Entry> entries = entries(directory.ino());
@@ -110,7 +114,7 @@ final class MovedDirectories {
         }
     }
 
-    /** Goes on with the next directory that still has its mark; null if there is none. */
+    /** Starts listing the next directory that still has its moved mark, and returns it; null if there is none. */
     private @Nullable Marked begin() throws FsException {
         listed = null;
         offset = 0;

@@ -21,11 +21,11 @@ import org.scoutfs.format.Marks;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
-/** Ends pins whose time is over, and keeps true what each pin adds to its user's total. One thread. */
+/** Removes expired pins, and keeps the size that each pin adds to its user's total up to date. Not thread-safe. */
 final class Pins {
     private static final String TOTALS = Marks.TOTAL + "pin.";
 
-    /** A mark of the root directory: {@link #putIntoCatalog} is done. */
+    /** The name of the root directory's mark that says that {@link #putIntoCatalog} has been done. */
     private static final String IN_CATALOG = Marks.PLAIN + "pins_in_catalog";
 
     private static final int BATCH = 512;
@@ -41,8 +41,8 @@ final class Pins {
     }
 
     /**
-     * Changes each pinned file once, so that the next state of the catalog has its pins. Earlier releases have kept
-     * none there.
+     * Touches each pinned file once, so that the next state of the catalog has its pins. Older versions of ScoutFS kept
+     * no pins in the catalog.
      */
     void putIntoCatalog() throws FsException {
         VolumeIndexes indexes = book.indexes();
@@ -85,7 +85,11 @@ final class Pins {
         return changes;
     }
 
-    /** @return false if the file has grown beyond what its user may pin */
+    /**
+     * Updates the size with which a pinned file counts in its user's total.
+     *
+     * @return false if the file has grown beyond what its user may pin
+     */
     private boolean count(FileFacts file, long uid, PinLimits limits) throws FsException {
         String name = PinLimits.totalMark(uid);
         String counted = Objects.requireNonNullElse(file.attribute(name), "");

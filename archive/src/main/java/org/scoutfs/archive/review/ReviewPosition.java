@@ -15,14 +15,15 @@ import org.scoutfs.format.RepairMark;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * How far the review is: a mark of the root directory. So it goes back with the marks that it stands for when the
- * volume goes back to a snapshot, and a restored volume has none.
+ * The progress of the review, kept in a mark of the root directory. So it goes back together with the other marks when
+ * the volume goes back to a snapshot, and a restored volume has none.
  *
- * @param next in the index of all changes
- * @param rules the id of the rules by which all marks were made; {@link #NO_RULES} while that is not so
- * @param currentSeconds Unix time at which the review last was at the end of the index; 0 if never
- * @param summed up to where the files count in the {@link ContentSums}. It is a mark of its own, and so stays behind
- *     {@code next} while the agent of an earlier release reviews
+ * @param next the next entry to review in the index of all changes
+ * @param rules the id of the rules by which all marks were made; {@link #NO_RULES} while not all marks follow the same
+ *     rules
+ * @param currentSeconds the Unix time at which the review last reached the end of the index; 0 if it never has
+ * @param summed the entry up to which files count in the {@link ContentSums}. It is a separate mark, and so falls
+ *     behind {@code next} while an older agent reviews
  */
 public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, SeqEntry summed) {
     static final String NO_RULES = "-";
@@ -32,12 +33,15 @@ public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, S
     private static final String SUMMED = Marks.PLAIN + "summed";
     private static final Pattern SUMMED_TEXT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\S+)");
 
-    /** Makes a position up to which all files count in the sums. */
+    /** Creates a position up to which all files count in the {@link ContentSums}. */
     public ReviewPosition(SeqEntry next, String rules, long currentSeconds) {
         this(next, rules, currentSeconds, next);
     }
 
-    /** At the beginning, if there is none or the volume was repaired since. */
+    /**
+     * Reads the position from the volume. Returns the start of the index if there is none, or if the volume was
+     * repaired since.
+     */
     public static ReviewPosition read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String repair = repair(root);
@@ -58,7 +62,7 @@ public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, S
         return new SeqEntry(Long.parseLong(words.group(1)), Long.parseLong(words.group(2)));
     }
 
-    /** Whether every file has been counted. */
+    /** Whether every file has been counted in the {@link ContentSums}. */
     boolean hasSums() {
         return currentSeconds != 0 && summed.equals(next);
     }
@@ -68,7 +72,7 @@ public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, S
                 + Objects.requireNonNullElse(root.record(RepairMark.NAME), "").replaceAll("\\W", "_");
     }
 
-    /** Durable with the marks that this mount has made before, or later. */
+    /** Writes the position. It becomes durable no earlier than the marks that this mount has set before. */
     public void write(Volume volume, VolumeIndexes indexes) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String text = next.seq() + " " + next.ino() + " " + rules + " " + currentSeconds + " " + repair(root);

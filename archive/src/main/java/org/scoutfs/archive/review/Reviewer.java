@@ -22,14 +22,16 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Reviews each inode that has changed, each marked file after new rules, what is below moved directories, and files
- * whose pins end. A review can be repeated, so an end at any moment loses nothing. For the agent that releases; after a
- * failure it makes a new one. One thread.
+ * Reviews the marks of changed inodes, of all marked files after new rules, of the files below moved directories, and
+ * of files whose pins expire. A review can be repeated, so a crash at any moment loses nothing. The agent that releases
+ * uses it, and creates a new one after a failure. Not thread-safe.
  */
 public final class Reviewer {
     private static final int BATCH = 1024;
 
-    /** Writing the position locks the root directory for all hosts. */
+    /**
+     * The time between two saves of the position. It is long, because each save locks the root directory for all hosts.
+     */
     private static final long SAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Volume volume;
@@ -46,15 +48,21 @@ public final class Reviewer {
     private boolean unsaved;
     private long savedNanos;
 
-    /** The rules by which marked files are being reviewed, and how far that is. */
+    /**
+     * The id of the new rules for which all marked files are being reviewed. {@code sweep} is the next entry of that
+     * review.
+     */
     private String sweptBy = ReviewPosition.NO_RULES;
 
     private @Nullable Marked sweep;
     private Marked nextPin = Marked.first(IndexMark.Kind.PIN, 0);
-    /** The next file that an earlier release has reviewed without counting it; null if there is none. */
+    /**
+     * The next file that an older agent has reviewed without adding it to the {@link ContentSums}; null if there is
+     * none.
+     */
     private @Nullable SeqEntry uncounted;
 
-    /** The files of later transactions are counted by this review. */
+    /** The last seq whose files may be uncounted. This review counts the files of later transactions as it goes. */
     private final long lastUncountedSeq;
 
     private boolean hasMarked;
@@ -79,9 +87,9 @@ public final class Reviewer {
     }
 
     /**
-     * Reviews a batch of each kind.
+     * Reviews one batch each of marked files, changed inodes, expired pins and entries of moved directories.
      *
-     * @return whether there may be more
+     * @return whether there may be more to review
      */
     public boolean step() throws FsException {
         boolean more = sweep();
@@ -96,7 +104,7 @@ public final class Reviewer {
     }
 
     /**
-     * Adds a batch of the files that an earlier release has reviewed to the {@link ContentSums}.
+     * Adds a batch of the files that an older agent has reviewed to the {@link ContentSums}.
      *
      * @return whether there may be more
      */
@@ -118,7 +126,7 @@ public final class Reviewer {
         return true;
     }
 
-    /** Lets a status show the sums, now that all files may have been counted. */
+    /** Publishes the marks and saves the position, so that a status can show the sums once all files are counted. */
     private void showSums() throws FsException {
         publish();
         unsaved = true;
@@ -132,7 +140,7 @@ public final class Reviewer {
                 .toList();
     }
 
-    /** Writes the position, if it has moved past anything but the root. */
+    /** Writes the position, if it has moved past any inode other than the root directory. */
     public void save() throws FsException {
         if (unsaved) {
             new ReviewPosition(next, markedBy, currentSeconds, uncounted == null ? next : uncounted)
@@ -142,7 +150,7 @@ public final class Reviewer {
         }
     }
 
-    /** Lets the indexes show the marks that were made so far. */
+    /** Makes the marks that were set so far visible in the indexes. */
     public void publish() throws FsException {
         if (hasMarked) {
             indexes.refresh();
@@ -150,7 +158,10 @@ public final class Reviewer {
         }
     }
 
-    /** How many files it has found due for a store that their former rule had left out. */
+    /**
+     * Returns the number of files found so far that now need a copy in a store from which their former rule excluded
+     * them.
+     */
     public long dueFiles() {
         return due;
     }

@@ -1,6 +1,6 @@
 /**
- * Keeps the marks of files true (docs/dev/archive-store.md#marks). It follows the index of all changes, so its cost is
- * that of the changes; new rules cost as much as the files that have marks.
+ * The review, which keeps the marks of files up to date (docs/dev/archive-store.md#marks). It follows the index of all
+ * changes, so its cost depends on the number of changes. After new rules, it also visits every file that has marks.
  */
 @NullMarked
 package org.scoutfs.archive.review;

@@ -3,20 +3,21 @@ package org.scoutfs.archive.rules;
 import org.scoutfs.format.IndexMark;
 
 /**
- * The first number of an {@link IndexMark.Kind#ONLINE} mark: the release age of the file's rule in seconds, or one of
- * these. So the files that are due stand at the beginning of each class.
+ * The age class of a file, which is the first number of its {@link IndexMark.Kind#ONLINE} mark. It is the release age
+ * of the file's rule in seconds, or one of the constants below. In the index, the files that are due for release thus
+ * come first within each class.
  */
 public final class AgeClass {
-    /** The agent's option holds. */
+    /** The rule sets no release age, so the agent's option applies. */
     public static final long DEFAULT = IndexMark.MAX_NUMBER - 3;
 
-    /** Released only for space. */
+    /** The file is released only to free space, never because of its age. */
     public static final long SPACE_ONLY = DEFAULT + 1;
 
-    /** Only its stub is online. */
+    /** Only the file's stub is online, so a release would free nothing. */
     public static final long STUB = DEFAULT + 2;
 
-    /** Pinned, or never released by its rule. */
+    /** The file is pinned, or its rule never releases it. */
     public static final long KEPT = DEFAULT + 3;
 
     private AgeClass() {}

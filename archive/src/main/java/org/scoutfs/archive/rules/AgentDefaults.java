@@ -13,17 +13,17 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Marks;
 
 /**
- * The options of the agent that releases, which are the default rule. It notes them in a mark of the root directory, so
- * that the agents of other hosts can explain what it will do.
+ * The options of the agent that releases files, which serve as the default rule. That agent stores them in a mark on
+ * the root directory, so that the agents of other hosts can explain what it will do.
  *
- * @param afterSeconds negative if nothing is released by age
- * @param highPercent above 100 if nothing is released for space
+ * @param afterSeconds the release age; negative if nothing is released by age
+ * @param highPercent the high watermark; above 100 if nothing is released for space
  */
 public record AgentDefaults(long settleSeconds, long afterSeconds, int highPercent) {
     private static final String NAME = Marks.PLAIN + "options";
     private static final Pattern TEXT = Pattern.compile("settle=(\\d{1,18}) after=(-?\\d{1,18}) high=(\\d{1,9})");
 
-    /** Null if no agent has noted any. */
+    /** Returns the stored options, or null if no agent has stored any. */
     public static @Nullable AgentDefaults read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             Matcher words = TEXT.matcher(Objects.requireNonNullElse(root.record(NAME), ""));
@@ -36,7 +36,7 @@ public record AgentDefaults(long settleSeconds, long afterSeconds, int highPerce
         }
     }
 
-    /** Writes nothing if they are there. */
+    /** Stores these options, unless the same ones are stored already. */
     public void write(Volume volume, VolumeIndexes indexes) throws FsException {
         if (!equals(read(volume))) {
             String text = "settle=" + settleSeconds + " after=" + afterSeconds + " high=" + highPercent;

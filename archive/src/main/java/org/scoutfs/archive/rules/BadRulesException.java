@@ -1,6 +1,6 @@
 package org.scoutfs.archive.rules;
 
-/** A text of rules is refused. The message has the line and the cause. */
+/** The text of the rules is invalid. The message gives the line number and the cause. */
 public final class BadRulesException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -6,12 +6,12 @@ import java.util.stream.IntStream;
 import org.scoutfs.bulk.FileStat;
 
 /**
- * Which files a rule is for: all parts have to fit.
+ * Selects the files that a rule applies to. All parts must match.
  *
- * @param path the steps from the root to a directory or file; none for all
- * @param names one of which has to fit the file's own name; none for all
- * @param owners none for all
- * @param projects none for all
+ * @param path a pattern for each name from the root to a directory or file; empty for any path
+ * @param names patterns of which one must match the file's own name; empty for any name
+ * @param owners user ids; empty for any owner
+ * @param projects project ids; empty for any project
  */
 record Condition(
         List<NamePattern> path,
@@ -20,7 +20,7 @@ record Condition(
         long maxSize,
         Set<Long> owners,
         Set<Long> projects) {
-    /** All but the path. */
+    /** Returns whether a file matches all parts of this condition except the path. */
     boolean fits(FileStat file, String name) {
         return file.size() >= minSize
                 && file.size() <= maxSize
@@ -29,7 +29,10 @@ record Condition(
                 && (names.isEmpty() || names.stream().anyMatch(pattern -> pattern.matches(name)));
     }
 
-    /** Returns true only if this fits each file that the other fits. It may miss such a case. */
+    /**
+     * Returns true only if this condition matches every file that the other matches. It may return false although that
+     * is the case.
+     */
     boolean covers(Condition other) {
         return minSize <= other.minSize
                 && maxSize >= other.maxSize
@@ -44,7 +47,7 @@ record Condition(
         return ids.isEmpty() || !others.isEmpty() && ids.containsAll(others);
     }
 
-    /** Returns one pattern that fits what any of the names fits. */
+    /** Combines the name patterns into one that matches if any of them does. */
     private NamePattern anyName() {
         return names.isEmpty()
                 ? NamePattern.ANY

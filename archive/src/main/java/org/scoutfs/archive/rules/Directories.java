@@ -14,15 +14,18 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
-/** The directories above some inodes, read once for one batch: any of them may be moved before the next. One thread. */
+/**
+ * The parent directories of a batch of inodes, up to the root. They are read again for each batch, because any of them
+ * may have been moved. Not thread-safe.
+ */
 public final class Directories {
     private final Map<Long, FileFacts> read = new HashMap<>();
     private final Map<Long, PathState> states = new HashMap<>();
 
-    /** A directory, and how far its path fits the rules. */
+    /** A directory, and how far its path matches the paths of the rules. */
     public record Directory(FileFacts facts, PathState state) {}
 
-    /** Reads nothing if no rule has a path. */
+    /** Reads the parent directories of the inodes. Reads nothing if no rule has a path. */
     Directories(VolumeIndexes indexes, Rules rules, List<FileFacts> inodes, VolumeIndexes.Failed failed)
             throws FsException {
         states.put(Volume.ROOT, rules.root());
@@ -40,7 +43,10 @@ public final class Directories {
         }
     }
 
-    /** Null if the way to the root is not known: a directory on it is gone or damaged, or was moved meanwhile. */
+    /**
+     * Returns how far a directory's path matches the rules. Returns null if the path is unknown, because a directory on
+     * it is gone, is damaged, or was moved meanwhile.
+     */
     @Nullable
     PathState state(long directory) {
         Deque<FileFacts> way = new ArrayDeque<>();
@@ -61,7 +67,9 @@ public final class Directories {
         return state;
     }
 
-    /** Null for the root, and if it is not known or no rule has a path. */
+    /**
+     * Returns a directory that was read. Returns null for the root, if its path is unknown, or if no rule has a path.
+     */
     public @Nullable Directory get(long ino) {
         FileFacts facts = ino == Volume.ROOT ? null : read.get(ino);
         PathState state = facts == null ? null : state(ino);

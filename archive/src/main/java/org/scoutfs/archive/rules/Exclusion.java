@@ -4,12 +4,17 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.IndexMark;
 
 /**
- * The marks of files that a store lacks because of a rule. By them these files are found again when their rule changes.
+ * Builds and recognizes the marks on files that a rule excludes from a store. These marks let the agent find the files
+ * again when their rule changes.
  */
 public final class Exclusion {
     private Exclusion() {}
 
-    /** @param due whether the file is to be archived there now */
+    /**
+     * Returns the mark that excludes a file from a store.
+     *
+     * @param due whether the file must now be archived to that store after all
+     */
     public static IndexMark mark(long store, boolean due) {
         return new IndexMark(IndexMark.Kind.EXCLUDED, due ? 1 : 0, store & IndexMark.MAX_NUMBER);
     }

@@ -3,21 +3,24 @@ package org.scoutfs.archive.rules;
 import org.scoutfs.bulk.FileFacts;
 
 /**
- * What versitygw asks of the archive: a decimal number in {@link FileFacts#GATEWAY_FLAGS}. The bits are those of its
- * back end for ScoutFS; others stay as they are.
+ * The flags with which versitygw makes requests of the archive: a decimal number in {@link FileFacts#GATEWAY_FLAGS}.
+ * The bits are defined by its ScoutFS back end. Unknown bits are left unchanged.
  */
 public final class GatewayFlags {
-    /** RestoreObject sets it, and reports the restore as ongoing while it is set and the file is offline. */
+    /**
+     * Set by the S3 call RestoreObject. The gateway reports the restore as ongoing while this flag is set and the file
+     * is offline.
+     */
     public static final long STAGING = 1;
 
     public static final long STAGE_FAILED = 2;
 
-    /** Set on the parts of uploads. */
+    /** Keeps a file from being archived. The gateway sets it on the parts of uploads. */
     public static final long NO_ARCHIVE = 4;
 
     private GatewayFlags() {}
 
-    /** 0 if the file has none, or no number. */
+    /** Returns the flags of a file; 0 if the attribute is missing or is not a number. */
     public static long of(FileFacts file) {
         String text = file.attribute(FileFacts.GATEWAY_FLAGS);
         try {

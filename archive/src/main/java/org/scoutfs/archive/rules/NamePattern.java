@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pattern for one name. It fits if one of its alternatives does, and letter case counts. {@link PatternParser} makes
- * it. Immutable.
+ * A case-sensitive pattern for one file name, created by {@link PatternParser}. It matches if one of its alternatives
+ * does. Immutable.
  *
- * @param alternatives one for each choice among the braces of the pattern
+ * @param alternatives one for each combination of the choices in the pattern's braces
  */
 record NamePattern(List<List<Sign>> alternatives) {
     static final NamePattern ANY = new NamePattern(List.of(List.of(new Star())));
@@ -15,13 +15,13 @@ record NamePattern(List<List<Sign>> alternatives) {
     /** One element of a pattern. */
     sealed interface Sign {}
 
-    /** Stands for any number of characters. */
+    /** Matches any number of characters. */
     record Star() implements Sign {}
 
-    /** Stands for exactly this code point. */
+    /** Matches exactly this code point. */
     record Letter(int code) implements Sign {}
 
-    /** Stands for one character that is in one of the ranges, or in none of them if it is negated. */
+    /** Matches one character that is in one of the ranges or, if negated, in none of them. */
     record Choice(boolean negated, List<Range> ranges) implements Sign {
         static final Choice ANY_LETTER = new Choice(true, List.of());
 
@@ -33,25 +33,31 @@ record NamePattern(List<List<Sign>> alternatives) {
     /** The code points from the first to the last, both included. */
     record Range(int first, int last) {}
 
-    /** Says whether a sign other than a star fits one element of a sequence. */
+    /** Tests whether a pattern element other than a star matches the input at an index. */
     @FunctionalInterface
     private interface Elements {
         boolean fit(Sign sign, int index);
     }
 
-    /** Takes time in proportion to the product of both lengths, whatever the name is. */
+    /**
+     * Returns whether a name matches. For any name, the time is at most proportional to the length of the pattern times
+     * that of the name.
+     */
     boolean matches(String name) {
         int[] codes = name.codePoints().toArray();
         return fits(codes.length, (sign, i) -> has(sign, codes[i]));
     }
 
-    /** Returns true only if this fits each name that the other fits. It may miss such a case. */
+    /**
+     * Returns true only if this pattern matches every name that the other matches. It may return false although that is
+     * the case.
+     */
     boolean covers(NamePattern other) {
         return other.alternatives.stream()
                 .allMatch(signs -> fits(signs.size(), (sign, i) -> includes(sign, signs.get(i))));
     }
 
-    /** Returns the only name that this fits, or null if it has wildcards or alternatives. */
+    /** Returns the only name that this pattern matches, or null if it has wildcards or alternatives. */
     @Nullable
     String onlyName() {
         StringBuilder name = new StringBuilder();
@@ -85,7 +91,10 @@ record NamePattern(List<List<Sign>> alternatives) {
         return false;
     }
 
-    /** After a mismatch, the last star takes one more element. Earlier stars never have to. */
+    /**
+     * Matches one alternative against the input. After a mismatch, the last star consumes one more element; earlier
+     * stars never need to be retried.
+     */
     private static boolean fits(List<Sign> signs, int length, Elements elements) {
         int at = 0;
         int star = -1;

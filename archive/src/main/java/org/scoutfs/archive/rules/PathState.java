@@ -7,18 +7,18 @@ import java.util.stream.IntStream;
 import org.scoutfs.archive.store.Digests;
 
 /**
- * How far the path of a directory fits that of each rule. Below two directories with equal states, files get the same
- * rules. Immutable.
+ * How far the path of a directory matches the path of each rule. Files below two directories with equal states get the
+ * same rules. Immutable.
  */
 public final class PathState {
     private static final int NO = -1;
 
     private final List<Condition> conditions;
 
-    /** For each condition, how many steps of its path were taken; or {@link #NO}. */
+    /** For each condition, the number of names in its path that have matched, or {@link #NO} after a mismatch. */
     private final int[] steps;
 
-    /** Of the root. */
+    /** Creates the state of the root directory. */
     PathState(List<Condition> conditions) {
         this(conditions, new int[conditions.size()]);
     }
@@ -40,12 +40,12 @@ public final class PathState {
         return taken == NO || taken == path.size() ? taken : path.get(taken).matches(name) ? taken + 1 : NO;
     }
 
-    /** Whether a name in this directory is at or below the path of a condition. */
+    /** Returns whether a name in this directory is at or below the path of a condition. */
     boolean fits(int condition, String name) {
         return step(condition, name) == conditions.get(condition).path().size();
     }
 
-    /** One word that differs if the state does. */
+    /** Returns a short hash of this state, in hexadecimal. */
     public String digest() {
         ByteBuffer bytes = ByteBuffer.allocate(steps.length * Integer.BYTES);
         bytes.asIntBuffer().put(steps);

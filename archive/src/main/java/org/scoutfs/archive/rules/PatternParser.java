@@ -8,20 +8,20 @@ import org.scoutfs.archive.rules.NamePattern.Range;
 import org.scoutfs.archive.rules.NamePattern.Sign;
 import org.scoutfs.archive.rules.NamePattern.Star;
 
-/** Reads the text of a {@link NamePattern}. One object reads one text. */
+/** Parses the text of a {@link NamePattern}. Each instance parses one text. */
 final class PatternParser {
     private static final int MAX_ALTERNATIVES = 256;
     private static final int MAX_NESTING = 16;
 
-    /** Which characters have a meaning in a pattern. */
+    /** Which characters are special in a pattern. */
     enum Syntax {
-        /** Only {@code *} and {@code ?} have one. Earlier releases know no other syntax. */
+        /** Only {@code *} and {@code ?} are special. Older versions of ScoutFS know only this syntax. */
         SIMPLE,
-        /** Brackets, braces and the backslash have one, too. */
+        /** Brackets, braces and the backslash are special, too. */
         SHELL
     }
 
-    /** A text is no pattern. The message continues a sentence that begins with that text. */
+    /** A text is not a valid pattern. The message continues a sentence that begins with that text. */
     static final class BadPatternException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -43,7 +43,7 @@ final class PatternParser {
         return new NamePattern(new PatternParser(text, syntax).sequence(0));
     }
 
-    /** Whether a text means something else in the two syntaxes. */
+    /** Returns whether a text has different meanings in the two syntaxes. */
     static boolean dependsOnSyntax(String text) {
         return text.chars().anyMatch(c -> c == '[' || c == '{' || c == '\\');
     }
@@ -58,7 +58,7 @@ final class PatternParser {
         return found;
     }
 
-    /** Reads to the end of the text, or within braces to the end of one alternative. */
+    /** Parses up to the end of the text or, within braces, to the end of one alternative. */
     private List<List<Sign>> sequence(int nesting) throws BadPatternException {
         List<List<Sign>> all = List.of(new ArrayList<>());
         while (at < codes.length && (nesting == 0 || !(isNext(',') || isNext('}')))) {
@@ -94,7 +94,7 @@ final class PatternParser {
         int choices = 0;
         do {
             if (isNext(' ') && choices > 0) {
-                throw new BadPatternException("has a blank after a comma; remove it, or write ? if it is meant");
+                throw new BadPatternException("has a blank after a comma; remove it, or write ? to match a blank");
             }
             all.addAll(sequence(nesting));
             choices++;
@@ -127,7 +127,10 @@ final class PatternParser {
         return codes[at++];
     }
 
-    /** As in a shell, a ] at the beginning and a - at either end stand for themselves. */
+    /**
+     * Parses a character class after its opening bracket. As in a shell, a ] at the beginning and a - at either end are
+     * ordinary characters.
+     */
     private Sign brackets() throws BadPatternException {
         boolean negated = take('!') || take('^');
         List<Range> ranges = new ArrayList<>();

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to the files of a rule.
+ * How the files of a rule are archived and released.
  *
- * @param stores ids of those that get a copy; null for all
- * @param releases whether its files may be released at all
- * @param settleSeconds {@link #UNSET} for the agent's option
- * @param releaseAfterSeconds {@link #UNSET} for the agent's option, or {@link #NEVER}
+ * @param stores the ids of the stores that get a copy; null for all stores
+ * @param releases whether the files may be released at all
+ * @param settleSeconds the settle time, or {@link #UNSET} for the agent's option
+ * @param releaseAfterSeconds the release age, {@link #UNSET} for the agent's option, or {@link #NEVER}
  */
 public record Rule(
         String name,
@@ -25,13 +25,13 @@ public record Rule(
     public static final long UNSET = -1;
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** For files that no rule names. */
+    /** The rule for files that no other rule matches. */
     public static final Rule DEFAULT = new Rule("default", null, true, UNSET, UNSET, Stub.NONE);
 
-    /** For a file whose rule cannot be found out: nothing is lost by it. */
+    /** The safe choice for a file whose rule cannot be determined: archive it to all stores, and never release it. */
     public static final Rule UNKNOWN = new Rule("unknown", null, false, UNSET, UNSET, Stub.NONE);
 
-    /** For a file with {@link GatewayFlags#NO_ARCHIVE}. */
+    /** The rule for a file with {@link GatewayFlags#NO_ARCHIVE}. */
     public static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, UNSET, UNSET, Stub.NONE);
 
     public boolean archives() {
@@ -48,17 +48,24 @@ public record Rule(
                 : new Rule(name, null, releases, settleSeconds, releaseAfterSeconds, stub);
     }
 
-    /** @param option that of the agent; negative if it has none @return seconds, or {@link #NEVER} */
+    /**
+     * Returns the age in seconds at which files are released, or {@link #NEVER}.
+     *
+     * @param option the agent's release age; negative if it has none
+     */
     public long releaseAfter(long option) {
         return releaseAfterSeconds != UNSET ? releaseAfterSeconds : option < 0 ? NEVER : option;
     }
 
-    /** For a file with several names. */
+    /** Returns the number of stores that get a copy. It ranks the rules of a file with several names. */
     int copies() {
         return stores == null ? Integer.MAX_VALUE : stores.size();
     }
 
-    /** Returns this rule with the stores of another, too. If the other changes anything, the result has both names. */
+    /**
+     * Returns this rule, extended by the stores of another rule. If that or {@code keepsOnline} changes anything, the
+     * result is named after both rules.
+     */
     Rule joined(Rule other, boolean keepsOnline) {
         Set<Long> both = stores == null || other.stores == null
                 ? null

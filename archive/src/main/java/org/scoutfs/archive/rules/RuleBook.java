@@ -14,9 +14,9 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
-/** Finds the rules of files, by the rules and the names that the volume has now. All threads. */
+/** Finds the rule that applies to a file, from the volume's current rules and the file's current names. Thread-safe. */
 public final class RuleBook {
-    /** Under this number the rules are reported as a trouble. */
+    /** The inode number under which problems with the rules are reported as troubles. */
     public static final long TROUBLE = Volume.ROOT;
 
     private final Volume volume;
@@ -27,7 +27,7 @@ public final class RuleBook {
 
     private record Parsed(@Nullable String value, Rules rules, boolean sound) {}
 
-    /** What was found for some inodes. Those that are gone or damaged are left out. */
+    /** The rules that were found for a batch of inodes. Inodes that are gone or damaged are left out. */
     public record Batch(Rules rules, List<RuledFile> inodes, Directories directories) {}
 
     private RuleBook(Volume volume, VolumeIndexes indexes, Set<Long> ended, AgentLog log) {
@@ -37,15 +37,19 @@ public final class RuleBook {
         this.log = log;
     }
 
-    /** As the other, with the rules as they were set. */
+    /**
+     * Returns the volume's rule book without regard to retired or lost stores; null on a volume of format version 1.
+     */
     public static @Nullable RuleBook of(Volume volume, AgentLog log) throws FsException {
         return of(volume, Set.of(), log);
     }
 
     /**
-     * Returns null on a volume of format version 1: the agent's options hold for all its files.
+     * Returns the volume's rule book, or null on a volume of format version 1, where the agent's options apply to all
+     * files.
      *
-     * @param ended the ids of the stores that get no more copies; the files of rules that name them go to all others
+     * @param ended the ids of the stores that get no more copies; a rule that names one of them sends its files to all
+     *     other stores
      */
     public static @Nullable RuleBook of(Volume volume, Set<Long> ended, AgentLog log) throws FsException {
         VolumeIndexes indexes = volume.indexes();
@@ -56,7 +60,10 @@ public final class RuleBook {
         return indexes;
     }
 
-    /** If they cannot be read, those before; if there are none, all is archived and nothing released. */
+    /**
+     * Returns the current rules. If the stored ones cannot be parsed, returns the last valid rules or, if there are
+     * none, rules that archive everything and release nothing.
+     */
     public Rules rules() throws FsException {
         String value = StoredRules.read(volume);
         Parsed known = last;
@@ -77,15 +84,17 @@ public final class RuleBook {
             return parsed;
         } catch (BadRulesException e) {
             String problem = "the volume's rules cannot be read (" + e.getMessage() + "), so "
-                    + (before.sound ? "those before hold" : "nothing is released")
-                    + ": set them anew with 'scoutfs archive rules --set'";
+                    + (before.sound ? "the previous rules still apply" : "nothing is released")
+                    + ": set them again with 'scoutfs archive rules --set'";
             log.problem(problem);
             log.troubles().report(ArchiveTrouble.RELEASING, TROUBLE, problem);
             return new Parsed(value, before.sound ? before.rules : Rules.UNREADABLE, before.sound);
         }
     }
 
-    /** Reports rules whose files cannot get all their copies from an agent with these stores. */
+    /**
+     * Reports a trouble if a rule names a store that is not among the agent's stores, and clears the trouble otherwise.
+     */
     public void reportMissingStores(Rules rules, Set<Long> stores) {
         Rule lacking = rules.all().stream()
                 .filter(rule -> rule.stores() != null && !stores.containsAll(rule.stores()))
@@ -115,13 +124,16 @@ public final class RuleBook {
         return new Batch(rules, ruled, directories);
     }
 
-    /** Null if it is gone or damaged. */
+    /** Returns a file with its rule, or null if the inode is gone or damaged. */
     public @Nullable RuledFile find(long ino) throws FsException {
         List<RuledFile> found = find(List.of(ino)).inodes;
         return found.isEmpty() ? null : found.getFirst();
     }
 
-    /** What is wrong with one inode does not stop the others. */
+    /**
+     * Logs a failure of one inode, so that the others can still be processed. Rethrows it if the volume is full,
+     * read-only or dead.
+     */
     public void failed(long ino, FsException why) throws FsException {
         if (why.errno() == Errno.ENOSPC || why.errno() == Errno.EROFS || !volume.isAlive()) {
             throw why;

@@ -13,12 +13,12 @@ import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
 import picocli.CommandLine.TypeConversionException;
 
-/** The values of one table of a file of rules, with errors that name their lines. */
+/** Reads the values of one TOML table of a rules file. Its errors give the line number. */
 final class RuleTable {
     private final TomlTable table;
     private final int line;
 
-    /** @param keys all that it may have */
+    /** @param keys all keys that are allowed in the table */
     RuleTable(TomlTable table, int line, List<String> keys) throws BadRulesException {
         this.table = table;
         this.line = line;
@@ -48,7 +48,7 @@ final class RuleTable {
         return position == null ? line : position.line();
     }
 
-    /** Null if it is missing. */
+    /** Returns a nested table, or null if the key is missing. */
     @Nullable
     RuleTable table(String key, List<String> keys) throws BadRulesException {
         return switch (table.get(List.of(key))) {
@@ -74,7 +74,7 @@ final class RuleTable {
         return all;
     }
 
-    /** One text or number, or a list of them. None if the key is missing. */
+    /** Returns a key's text or number, or its list of them, as texts; empty if the key is missing. */
     List<String> texts(String key) throws BadRulesException {
         Object value = table.get(List.of(key));
         if (value == null) {
@@ -102,7 +102,7 @@ final class RuleTable {
         return texts.isEmpty() ? otherwise : texts.getFirst();
     }
 
-    /** True if it is missing. */
+    /** Returns a key's boolean value; true if the key is missing. */
     boolean flag(String key) throws BadRulesException {
         return switch (table.get(List.of(key))) {
             case null -> true;

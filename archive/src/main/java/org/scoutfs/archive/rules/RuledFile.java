@@ -9,9 +9,12 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.IndexMark;
 
-/** An inode, and the rule that holds for it if it is a regular file. */
+/** An inode, and the rule that applies to it if it is a regular file. */
 public record RuledFile(FileFacts facts, Rule rule) {
-    /** Clocks of hosts may differ by that. A time that is further ahead is wrong, and keeps no file online. */
+    /**
+     * The maximum difference between the clocks of hosts. A time that is further in the future is wrong, and does not
+     * keep a file online.
+     */
     public static final long SKEW_SECONDS = 300;
 
     public long ino() {
@@ -22,7 +25,7 @@ public record RuledFile(FileFacts facts, Rule rule) {
         return VolumeFile.State.of(facts);
     }
 
-    /** The Unix time until which it is pinned; 0 if it never was. */
+    /** Returns the Unix time until which the file is pinned; 0 if it has no pin. */
     public long pinnedUntil() {
         return facts.marks(IndexMark.Kind.PIN).stream()
                 .mapToLong(IndexMark::high)
@@ -30,7 +33,10 @@ public record RuledFile(FileFacts facts, Rule rule) {
                 .orElse(0);
     }
 
-    /** When it was last changed, archived or staged, as far as the volume and the stores have noted that. */
+    /**
+     * Returns the Unix time at which the file was last changed, archived or staged, as far as the volume and the stores
+     * have recorded it.
+     */
     public long lastUse(List<ArchiveStore> stores, long now) {
         List<Long> times = new ArrayList<>(List.of(facts.stat().mtime().seconds()));
         ArchiveRecord.copies(facts).forEach(copy -> times.add(copy.archivedSeconds()));

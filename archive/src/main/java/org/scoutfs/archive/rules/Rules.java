@@ -7,12 +7,12 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.format.PinLimits;
 
-/** The rules of a volume, of which the first that fits a file holds. Immutable. */
+/** The rules of a volume. The first rule that matches a file applies to it. Immutable. */
 public final class Rules {
-    /** Of a volume that never had any. */
+    /** The empty rules of a volume on which none were ever set. */
     public static final Rules NONE = new Rules("none", List.of(), PinLimits.DEFAULT);
 
-    /** In the place of rules that cannot be read. */
+    /** The substitute for rules that cannot be parsed: archive everything, release nothing. */
     static final Rules UNREADABLE = new Rules(
             "unreadable",
             List.of(new Clause(
@@ -37,7 +37,8 @@ public final class Rules {
     }
 
     /**
-     * Returns these rules after some stores were retired or lost: a rule that names one of them holds for all stores.
+     * Returns these rules as they apply after some stores were retired or lost: a rule that names such a store uses all
+     * stores instead.
      */
     Rules without(Set<Long> ended) {
         Set<Long> named = new TreeSet<>(ended);
@@ -56,7 +57,7 @@ public final class Rules {
                         pins);
     }
 
-    /** One word, which is new each time that rules are set, or lose a store. */
+    /** Returns an id without spaces that changes whenever rules are set, or one of their stores is retired or lost. */
     public String id() {
         return id;
     }
@@ -86,12 +87,12 @@ public final class Rules {
         return clauses;
     }
 
-    /** Returns the rule with a number. The number after those of {@link #all} is that of the default rule. */
+    /** Returns the rule with an index. The index after the last of {@link #all} stands for the default rule. */
     Rule get(int number) {
         return number == rules.size() ? Rule.DEFAULT : rules.get(number);
     }
 
-    /** Returns the number of the first rule that fits one name of a file. */
+    /** Returns the index of the first rule that matches a file under one of its names. */
     int first(FileStat file, PathState directory, String name) {
         for (int i = 0; i < rules.size(); i++) {
             if (directory.fits(i, name) && conditions.get(i).fits(file, name)) {
@@ -102,8 +103,8 @@ public final class Rules {
     }
 
     /**
-     * Returns the numbers of the rules that the names of a file have, ascending. It returns none if the path of a name
-     * is not known.
+     * Returns the indexes of the rules that apply to the names of a file, in ascending order; empty if the path of any
+     * name is unknown.
      */
     List<Integer> fitting(FileFacts file, Directories directories) {
         if (!needsNames()) {
@@ -120,7 +121,7 @@ public final class Rules {
         return List.copyOf(numbers);
     }
 
-    /** Returns the rule that holds for a file. */
+    /** Returns the rule that applies to a file. */
     Rule of(FileFacts file, Directories directories) {
         if ((GatewayFlags.of(file) & GatewayFlags.NO_ARCHIVE) != 0) {
             return Rule.GATEWAY;
@@ -134,14 +135,14 @@ public final class Rules {
         return hasUnreadNames && mayBeStricter(rule) ? Rule.UNKNOWN : rule;
     }
 
-    /** Whether one more name could give a file with this rule another store, or keep it online. */
+    /** Returns whether an additional name could give a file with this rule another store, or keep it online. */
     private boolean mayBeStricter(Rule rule) {
         return rule.stores() != null || rule.releases() && clauses.stream().anyMatch(Clause::keepsOnline);
     }
 
     /**
-     * Returns the rule of a file whose names have several. No name takes a store away, or releases what another keeps
-     * online. Times and stub are those of the first rule with the most stores.
+     * Returns the rule for a file whose names match different rules. The file goes to the stores of all of them, and
+     * stays online if any of them says so. The times and the stub come from the first rule with the most stores.
      */
     private Rule combine(List<Integer> numbers) {
         Rule leading = get(numbers.getFirst());

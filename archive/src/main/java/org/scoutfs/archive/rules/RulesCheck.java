@@ -14,11 +14,11 @@ import org.scoutfs.archive.rules.NamePattern.Star;
 import org.scoutfs.libc.NameText;
 
 /**
- * Finds rules that cannot fit what their author meant. Only rules that are about to be set are checked: stored ones
- * stay readable whatever they say.
+ * Finds rules that cannot match the files that their author meant. Only rules that are about to be set are checked, so
+ * stored rules always stay readable.
  */
 public final class RulesCheck {
-    /** Finds the separators in "core, a.out", "*.a,*.b" and "*.a *.b". */
+    /** Detects several names written into one pattern, as in "core, a.out", "*.a,*.b" and "*.a *.b". */
     private static final Pattern LIST = Pattern.compile(", |\\.\\w+[,;| ]+\\*");
 
     private final @Nullable Path root;
@@ -34,9 +34,9 @@ public final class RulesCheck {
     }
 
     /**
-     * Returns a warning, with its line, for each rule whose path leads nowhere at present.
+     * Checks rules, and returns a warning with a line number for each rule whose path does not exist at present.
      *
-     * @throws BadRulesException for the first rule that cannot fit
+     * @throws BadRulesException for the first rule that can never match
      */
     public List<String> check(Rules rules) throws BadRulesException {
         List<String> warnings = new ArrayList<>();
@@ -83,7 +83,8 @@ public final class RulesCheck {
             if (other.condition().covers(clause.condition())) {
                 throw new BadRulesException(
                         clause.lines().rule(),
-                        "'%s' can never hold, because '%s' in line %d comes first and fits all its files; move it before that rule, or remove it"
+                        ("'%s' can never hold, because '%s' in line %d comes first and matches all its files;"
+                                        + " move it before that rule, or remove it")
                                 .formatted(
                                         clause.rule().name(),
                                         other.rule().name(),
@@ -101,14 +102,14 @@ public final class RulesCheck {
     }
 
     /**
-     * Says why names do not lead from the root of the volume to a file. Returns null if they do, or if that is unknown.
+     * Returns why a path from the root of the volume does not lead to a file; null if it does, or if that is unknown.
      */
     private @Nullable String obstacle(List<String> names) {
         for (int count = 1; root != null && count <= names.size(); count++) {
             String path = "/" + String.join("/", names.subList(0, count));
             Path file = path.indexOf(0) >= 0 ? null : NameText.path(NameText.of(root) + path);
             if (file == null || !Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                return "the volume has no '" + path + "', so the rule fits nothing until that is made";
+                return "the volume has no '" + path + "', so the rule matches nothing until that path is created";
             }
             if (Files.isSymbolicLink(file)) {
                 return "'" + path + "' is a symbolic link, which rules do not follow; name the directory itself";
@@ -125,7 +126,7 @@ public final class RulesCheck {
                 throw new BadRulesException(
                         clause.lines().path(),
                         "path: it begins with the mount point, but / is the root of the volume here; leave out '"
-                                + prefix + "', or make the directory first if it is meant");
+                                + prefix + "', or create the directory first if you do mean this path");
             }
         }
     }

@@ -16,7 +16,7 @@ import org.tomlj.Toml;
 import org.tomlj.TomlParseError;
 import org.tomlj.TomlParseResult;
 
-/** Reads a file of rules (docs/rules.md). */
+/** Parses a rules file (docs/rules.md). */
 final class RulesParser {
     private static final List<String> RULE_KEYS = List.of(
             "name",
@@ -45,7 +45,7 @@ final class RulesParser {
         this.syntax = syntax;
     }
 
-    /** Whether a pattern that was read means something else in the other syntax. */
+    /** Returns whether any parsed pattern would have a different meaning in the other syntax. */
     boolean dependsOnSyntax() {
         return dependsOnSyntax;
     }
@@ -83,17 +83,21 @@ final class RulesParser {
                         : new PinLimits(pins.size("size", usual.bytes()), pins.seconds("time", usual.seconds())));
     }
 
-    /** Comments are gone here: they may be in any encoding. */
+    /** Rejects text that is not valid UTF-8. Comments have been removed by now, so they may be in any encoding. */
     private static void requireUnicode(String text) throws BadRulesException {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             if (!UTF_8.newEncoder().canEncode(lines.get(i))) {
-                throw new BadRulesException(i + 1, "it is not UTF-8; write ? for such a character in a name");
+                throw new BadRulesException(
+                        i + 1, "the line is not valid UTF-8; write ? for such a character in a name");
             }
         }
     }
 
-    /** Comments, and spaces from a web page, become blanks; but not within quotes: a name may have them. */
+    /**
+     * Replaces comments and special spaces, as pasted from a web page, with plain spaces. Quoted text is left alone,
+     * because a name may contain such characters.
+     */
     private static String withPlainBlanks(String text) {
         return Pattern.compile("\"(?:[^\"\\\\\n]++|\\\\.)*+\"|'[^'\n]*+'|([\\p{Zs}\\p{Cf}]|#[^\n]*+)")
                 .matcher(text.replaceAll("\r\n?", "\n"))
@@ -104,7 +108,7 @@ final class RulesParser {
         List<NamePattern> files = new ArrayList<>();
         for (String name : table.texts("files")) {
             if (name.contains("/")) {
-                throw table.bad("files", "'" + name + "' is no name of a file: directories belong into 'path'");
+                throw table.bad("files", "'" + name + "' is not a plain file name: put directories into 'path'");
             }
             files.add(pattern(table, "files", name));
         }
@@ -124,7 +128,7 @@ final class RulesParser {
         List<NamePattern> steps = new ArrayList<>();
         for (String step : path.split("/")) {
             if (step.equals(".") || step.equals("..") || step.contains("**")) {
-                throw table.bad("path", "'" + step + "' is not possible; a rule holds for all below its path");
+                throw table.bad("path", "'" + step + "' is not possible; a rule applies to everything below its path");
             }
             if (!step.isEmpty()) {
                 steps.add(pattern(table, "path", step));
@@ -133,10 +137,13 @@ final class RulesParser {
         return steps;
     }
 
-    /** A pasted blank at an end would make a rule that never fits. */
+    /**
+     * Parses the pattern for one name. Rejects a space at either end, because one pasted by accident would keep the
+     * rule from ever matching.
+     */
     private NamePattern pattern(RuleTable table, String key, String name) throws BadRulesException {
         if (!PastedText.strip(name).equals(name)) {
-            throw table.bad(key, "'" + name + "' begins or ends with a blank; write ? for one that is meant");
+            throw table.bad(key, "'" + name + "' begins or ends with a blank; write ? to match a blank");
         }
         dependsOnSyntax |= PatternParser.dependsOnSyntax(name);
         try {
@@ -165,7 +172,7 @@ final class RulesParser {
             try {
                 projects.add(Long.parseUnsignedLong(PastedText.strip(text)));
             } catch (NumberFormatException e) {
-                throw table.bad("project", "'" + text + "' is no project id");
+                throw table.bad("project", "'" + text + "' is not a project id");
             }
         }
         return projects;

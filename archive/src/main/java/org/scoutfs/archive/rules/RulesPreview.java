@@ -19,25 +19,25 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 
 /**
- * Counts what new rules would do to the regular files of a volume. It goes through the index of changed contents, keeps
- * a bit for each inode, and changes nothing. One thread.
+ * Counts what new rules would do to the regular files of a volume. It reads the index of changed contents, keeps one
+ * bit in memory for each inode, and changes nothing. Not thread-safe.
  */
 public final class RulesPreview {
-    /** What new rules mean for a file. Several of these may hold. */
+    /** What new rules change for a file. Several effects may apply at once. */
     public enum Effect {
         OTHER_RULE,
-        /** Its former rule had stores, and the new one has none. */
+        /** The old rule archived the file, and the new one does not. */
         NOT_ARCHIVED,
         LOSES_STORE,
         GAINS_STORE,
         BECOMES_RELEASABLE,
         STAYS_ONLINE,
-        /** The new rule forbids its release, but it is released already. */
+        /** The new rule forbids releasing the file, but it is already released. */
         STAYS_OFFLINE,
         OTHER_TIMES_OR_STUB
     }
 
-    /** Some files. The example is the path of the first one, and is empty if there is none. */
+    /** The number and size of a group of files. The example is the path of the first file; empty if there is none. */
     public record Tally(long files, long bytes, String example) {
         static final Tally NONE = new Tally(0, 0, "");
     }
@@ -49,7 +49,7 @@ public final class RulesPreview {
     private final Set<Long> stores;
     private final ChangeIndex index;
 
-    /** A file that is written meanwhile comes a second time in the index. */
+    /** The inodes that were counted already. A file that is written meanwhile appears in the index a second time. */
     private final InodeSet seen = new InodeSet();
 
     private final Map<Integer, Tally> byRule = new HashMap<>();
@@ -65,11 +65,12 @@ public final class RulesPreview {
         this.after = after;
         this.stores = Set.copyOf(stores);
         this.index = new ChangeIndex(volume, ChangeIndex.START);
-        // The index has only what is committed. It may still lack the last seconds if other hosts have mounts.
+        // The index has only committed changes. Even after the sync it may lack the last seconds if other hosts have
+        // mounts.
         volume.sync();
     }
 
-    /** Counts the next files. Returns how many entries of the index it has read, which is 0 at the end. */
+    /** Counts the next batch of files. Returns the number of index entries that it has read, which is 0 at the end. */
     public int step() throws FsException, IOException {
         List<Long> entries = index.nextInos();
         List<Long> inos = new ArrayList<>();
@@ -106,7 +107,7 @@ public final class RulesPreview {
 
     private <K> void add(Map<K, Tally> tallies, K key, FileFacts file) {
         Tally was = tallies.getOrDefault(key, Tally.NONE);
-        // A few sparse files can have more bytes than a long counts.
+        // The sizes of a few sparse files can overflow a long.
         long bytes = was.bytes + Math.min(file.stat().size(), Long.MAX_VALUE - was.bytes);
         tallies.put(key, new Tally(was.files + 1, bytes, was.files == 0 ? volume.name(file.ino()) : was.example));
     }
@@ -138,13 +139,14 @@ public final class RulesPreview {
         return effects;
     }
 
-    /** Whether one rule gives a file a store that the other does not. */
+    /** Returns whether the first rule sends a file to a store that the other rule does not. */
     private boolean hasMoreStores(Rule one, Rule other, FileFacts file) {
         Set<Long> named = other.stores();
         if (named == null || one.stores() != null) {
             return named != null && !named.containsAll(Objects.requireNonNull(one.stores()));
         }
-        // The first rule means all stores. The file's records and marks tell of those that the caller does not know.
+        // The first rule means all stores. The file's records and marks reveal the stores that the caller does not
+        // know.
         return named.isEmpty()
                 || !named.containsAll(stores)
                 || ArchiveRecord.copies(file).stream().anyMatch(copy -> !named.contains(copy.store()))
@@ -153,9 +155,10 @@ public final class RulesPreview {
     }
 
     /**
-     * Returns the files of a new rule. A file with several names counts for the rule of each.
+     * Returns the tally of the files that get one of the new rules. A file with several names counts for the rule of
+     * each name.
      *
-     * @param number its place in {@link Rules#all}; the next number is that of the default rule
+     * @param number the rule's index in {@link Rules#all}; the index after the last stands for the default rule
      */
     public Tally of(int number) {
         return byRule.getOrDefault(number, Tally.NONE);
@@ -165,7 +168,7 @@ public final class RulesPreview {
         return byEffect.getOrDefault(effect, Tally.NONE);
     }
 
-    /** Returns how many files are left out, because they are damaged or were moved while they were read. */
+    /** Returns how many files were skipped, because they are damaged or were moved while they were read. */
     public long unknownFiles() {
         return unknown;
     }

@@ -17,23 +17,28 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.PinLimits;
 
 /**
- * The attribute {@link PinLimits#RULES} of the root directory: a line for programs, then the text as it was given. That
- * line has the numbers of the users and stores that the text names, since other hosts may know them by other names.
+ * Reads and writes the rules in the attribute {@link PinLimits#RULES} of the root directory. Its value is a header line
+ * for programs, followed by the text as it was given. The header has the ids of the users and stores that the text
+ * mentions, since other hosts may know them by other names.
  *
  * <pre>pin_bytes=N pin_seconds=N id=HEX user:NAME=UID store:NAME=ID      names URL-encoded, numbers decimal</pre>
  *
- * <p>Earlier releases take brackets, braces and backslashes in a pattern for plain characters, and so does this one
- * unless the line has the word {@code patterns=shell}. Only a text that uses them gets that word. It is then stored as
- * comments behind {@link #STAND_IN}, which is all that an earlier agent sees. A text that it could not read would not
- * do: a running agent then keeps its former rules, and releases by them.
+ * <p>Older versions of ScoutFS treat brackets, braces and backslashes in a pattern as plain characters. So does this
+ * version, unless the header has the word {@code patterns=shell}. Only a text that uses these characters gets that
+ * word. The text is then stored as comments behind {@link #STAND_IN}, the only rule that an older agent sees. A text
+ * that such an agent cannot parse would be unsafe, because a running agent then keeps its previous rules and releases
+ * files by them.
  */
 public final class StoredRules {
-    /** Of the text. With the first line it fits an attribute. */
+    /** The maximum size of the rules text, so that it fits into an attribute together with the header line. */
     public static final int MAX_BYTES = 48 << 10;
 
     private static final String SHELL_WORD = "patterns=shell";
 
-    /** Stored texts begin with this, so it must never change. */
+    /**
+     * The rule that an older agent sees instead of rules with shell patterns. Stored texts begin with it, so it must
+     * never change.
+     */
     private static final String STAND_IN = """
         [[rule]]
         name = "the rules need a later release of the agent"
@@ -43,7 +48,7 @@ public final class StoredRules {
 
     private StoredRules() {}
 
-    /** Gives the numbers of names; null for an unknown one. */
+    /** Looks up the ids of users and stores by name. Each function returns null for an unknown name. */
     public record Names(Function<String, @Nullable Long> users, Function<String, @Nullable Long> stores) {
         @Nullable
         Long user(String name) {
@@ -57,9 +62,9 @@ public final class StoredRules {
     }
 
     /**
-     * The value of the attribute for a text.
+     * Parses a rules text, and returns the attribute value that stores it.
      *
-     * @param id random
+     * @param id a random number that identifies these rules
      */
     public static String encode(String text, Names names, long id) throws BadRulesException {
         Map<String, Long> used = new TreeMap<>();
@@ -78,16 +83,16 @@ public final class StoredRules {
                 : line + "\n" + text;
     }
 
-    /** @param value of the attribute */
+    /** Parses the rules in a value of the attribute. */
     public static Rules decode(String value) throws BadRulesException {
         try {
             String id = words(value).getOrDefault("id", "");
             if (!id.matches("\\p{XDigit}{16}")) {
-                throw new BadRulesException(1, "'scoutfs archive rules --set' has not written it");
+                throw new BadRulesException(1, "the rules were not written by 'scoutfs archive rules --set'");
             }
             return parser(value).parse(id, text(value));
         } catch (IllegalArgumentException e) {
-            throw new BadRulesException(1, "it is damaged: " + e.getMessage());
+            throw new BadRulesException(1, "the stored rules are damaged: " + e.getMessage());
         }
     }
 
@@ -100,7 +105,7 @@ public final class StoredRules {
                 hasShellPatterns(value) ? Syntax.SHELL : Syntax.SIMPLE);
     }
 
-    /** The ids of the stores that the text names, by those names; none if the value is damaged. */
+    /** Returns the ids of the stores that the stored rules mention, by name; empty if the value is damaged. */
     public static Map<String, Long> stores(String value) {
         Map<String, Long> stores = new TreeMap<>();
         try {
@@ -124,19 +129,22 @@ public final class StoredRules {
         return words;
     }
 
-    /** As it was given. */
+    /** Returns the rules text in an attribute value, as the administrator gave it. */
     public static String text(String value) {
         String stored = value.substring(value.indexOf('\n') + 1);
         return hasShellPatterns(value) ? stored.substring(STAND_IN.length()).replaceAll("([\r\n])#", "$1") : stored;
     }
 
-    /** Whether the rules have patterns that agents of earlier releases do not know. Those then release nothing. */
+    /** Returns whether the rules have patterns that older agents do not know. Such agents then release nothing. */
     public static boolean hasShellPatterns(String value) {
         int end = value.indexOf('\n') + 1;
         return value.startsWith(" " + SHELL_WORD + "\n" + STAND_IN, end - SHELL_WORD.length() - 2);
     }
 
-    /** Whether an earlier release has stored patterns that would mean something else if the text were set again. */
+    /**
+     * Returns whether an older version of ScoutFS has stored patterns that would change their meaning if the text were
+     * set again.
+     */
     public static boolean hasOutdatedPatterns(String value) {
         try {
             RulesParser parser = parser(value);
@@ -147,14 +155,14 @@ public final class StoredRules {
         }
     }
 
-    /** Null if the volume never had rules. */
+    /** Returns the value of the attribute, or null if the volume never had rules. */
     public static @Nullable String read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             return root.record(PinLimits.RULES);
         }
     }
 
-    /** Durable on return. */
+    /** Sets the attribute, and syncs the volume so that the value is durable. */
     public static void write(Volume volume, String value) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             root.setRecord(PinLimits.RULES, value);

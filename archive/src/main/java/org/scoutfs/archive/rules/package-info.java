@@ -1,7 +1,8 @@
 /**
- * Rules: into which stores a file goes, and when it is released. They are TOML in an attribute of the root directory,
- * so all hosts see the same. {@link org.scoutfs.archive.rules.RuleBook} finds the rule of a file by what the volume has
- * at that moment: marks only say where to look, and nothing is released or left out by a mark alone.
+ * The rules that decide which stores a file is archived to, and when it is released. They are kept as TOML in an
+ * attribute of the root directory, so all hosts see the same rules. {@link org.scoutfs.archive.rules.RuleBook} finds
+ * the rule of a file from the volume's current contents. Marks only help to find candidates: no file is released or
+ * left out because of a mark alone.
  */
 @NullMarked
 package org.scoutfs.archive.rules;

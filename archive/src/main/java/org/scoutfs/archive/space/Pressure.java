@@ -10,12 +10,18 @@ import org.scoutfs.format.SpaceDemand;
 import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.host.HostClock;
 
-/** How badly room on the data device is wanted, as far as one agent knows. A command knows of none. All threads. */
+/**
+ * The demand for room on the data device, as far as one agent knows it. For a command there is never any demand.
+ * Thread-safe.
+ */
 public final class Pressure {
-    /** Mounts need so long to name the files that are in use, after the offer has become active. */
+    /** The time that mounts need to report the files that are in use, after the offer has become active. */
     private static final long NAMING_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-    /** Watermarks below this serve to release early, and are no limit for stage requests. */
+    /**
+     * The lowest limit for stage requests, in percent of the data device. A lower high watermark only serves to release
+     * early.
+     */
     private static final int MIN_REQUEST_PERCENT = 50;
 
     private final HostClock clock;
@@ -26,9 +32,11 @@ public final class Pressure {
     private volatile long batchBytes = Long.MAX_VALUE;
 
     /**
-     * @param uses by inode number
+     * A snapshot of the space marks.
+     *
+     * @param uses how programs use files, by inode number
      * @param activeNanos when the offer was first seen to be active
-     * @param obstacleNanos when it was first seen to have an obstacle
+     * @param obstacleNanos when the offer was first seen to have an obstacle
      */
     private record State(
             @Nullable SpaceOffer offer,
@@ -39,7 +47,7 @@ public final class Pressure {
             long activeNanos,
             long obstacleNanos) {}
 
-    /** The most room that staging has lacked lately. */
+    /** The largest amount of room that staging has recently needed and not found. */
     private final class Lack {
         private long bytes;
         private long nanos;
@@ -56,18 +64,22 @@ public final class Pressure {
         }
     }
 
-    /** @param highPercent this agent's high watermark; above 100 if it has none */
+    /**
+     * Creates a pressure without any demand yet.
+     *
+     * @param highPercent this agent's high watermark; above 100 if it has none
+     */
     public Pressure(HostClock clock, int highPercent) {
         this.clock = clock;
         this.highPercent = highPercent;
     }
 
-    /** Returns the pressure of a command, which never has any. */
+    /** Returns a pressure that never has any demand, for a command. */
     public static Pressure none(HostClock clock) {
         return new Pressure(clock, Integer.MAX_VALUE);
     }
 
-    /** Takes what the marks say now. One thread calls it. */
+    /** Updates the pressure from the marks that were just read. Only one thread calls it. */
     public void update(SpaceMarks.View view) {
         SpaceOffer before = state.offer;
         List<SpaceDemand> demands = view.offer() == null ? List.of() : view.demands();
@@ -95,18 +107,20 @@ public final class Pressure {
         return state.urgent;
     }
 
-    /** Returns how much room all hosts ask for. */
+    /** Returns the total number of bytes that all hosts ask for. */
     public long demandedBytes() {
         return state.bytes;
     }
 
-    /** Whether the mounts have had the time to name the files that their programs are using. */
+    /** Whether the mounts have had time to report the files that their programs are using. */
     public boolean knowsUses() {
         State now = state;
         return now.offer != null && now.offer.active() && clock.nanoTime() - now.activeNanos >= NAMING_NANOS;
     }
 
-    /** Returns what programs do with files, by inode number. It is empty while there is no demand. */
+    /**
+     * Returns which files programs are reading or writing, by inode number. The map is empty while there is no demand.
+     */
     public Map<Long, List<SpaceDemand.Use>> uses() {
         return state.uses;
     }
@@ -115,19 +129,22 @@ public final class Pressure {
         return uses().getOrDefault(ino, List.of()).stream().anyMatch(SpaceDemand.Use::isWritten);
     }
 
-    /** Whether some agent makes room for what lacks it, and has met no obstacle. */
+    /** Whether room can be expected: an agent offers to free space, and has met no obstacle. */
     public boolean expectsRoom() {
         SpaceOffer offer = state.offer;
         return offer != null && offer.obstacle().isEmpty();
     }
 
-    /** Whether writers wait for space. They then leave a reserve to recalls. */
+    /**
+     * Whether writers wait for space when the data device is full, instead of failing. They then leave a reserve to
+     * recalls.
+     */
     public boolean writersWait() {
         SpaceOffer offer = state.offer;
         return offer != null && offer.timeoutSeconds() > 0;
     }
 
-    /** Whether no room could be made for as long as writers wait. */
+    /** Whether an obstacle has prevented making room for as long as writers are willing to wait. */
     public boolean hasTimedOut() {
         State now = state;
         return now.offer != null
@@ -136,32 +153,35 @@ public final class Pressure {
                 && clock.nanoTime() - now.obstacleNanos >= TimeUnit.SECONDS.toNanos(now.offer.timeoutSeconds());
     }
 
-    /** Returns up to how many percent stage requests may fill the data device. */
+    /** Returns the percentage of the data device up to which stage requests may fill it. */
     public int requestPercent() {
         return Math.clamp(highPercent, MIN_REQUEST_PERCENT, 100);
     }
 
-    /** Asks for room that this agent's staging lacks. */
+    /** Notes that this agent's staging needs more room, so that the agent demands it. */
     public void lacks(long bytes, boolean programWaits) {
         (programWaits ? ofPrograms : ofRequests).add(bytes);
     }
 
-    /** Returns what this agent's staging asks for. */
+    /** Returns the demand for room of this agent's own staging. */
     public SpaceDemand ownDemand() {
         long forPrograms = ofPrograms.get();
         return new SpaceDemand(forPrograms > 0, Math.max(forPrograms, ofRequests.get()), List.of());
     }
 
     /**
-     * Notes how far releasing has stayed from its goal, for lack of archived files.
+     * Notes by how many bytes releasing has missed its goal for lack of archived files.
      *
-     * @param totalBytes of the data device
+     * @param totalBytes the size of the data device
      */
     public void fallsShort(long bytes, long totalBytes) {
         batchBytes = bytes <= 0 ? Long.MAX_VALUE : Math.clamp(totalBytes / 100, 1, bytes);
     }
 
-    /** Returns from how many bytes on a writer that gathers files should begin, since their space is needed. */
+    /**
+     * Returns the number of gathered bytes at which a writer should start writing, because the space of these files is
+     * needed.
+     */
     public long batchBytes() {
         return isUrgent() ? 1 : batchBytes;
     }

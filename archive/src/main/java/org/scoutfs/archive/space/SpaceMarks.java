@@ -15,9 +15,15 @@ import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
-/** Reads and writes the marks about space, and tells those of living processes from stale ones. One thread. */
+/**
+ * Reads and writes the space marks of the root directory, and distinguishes the marks of living processes from stale
+ * ones. Not thread-safe.
+ */
 public final class SpaceMarks {
-    /** While programs wait for space, the agent that archives into a store shows with this mark that it is alive. */
+    /**
+     * The name prefix of the mark by which the agent that archives into a store shows that it is alive, while programs
+     * wait for space.
+     */
     private static final String ARCHIVER = SpaceOffer.FAMILY + "archiver.";
 
     private final VolumeIndexes indexes;
@@ -27,7 +33,7 @@ public final class SpaceMarks {
     private record Seen(String value, long sinceNanos) {}
 
     /**
-     * What the marks say at one moment.
+     * The contents of the space marks at one moment.
      *
      * @param offer null if no agent has watermarks
      */
@@ -75,7 +81,11 @@ public final class SpaceMarks {
         }
     }
 
-    /** @param offer null withdraws it */
+    /**
+     * Writes the offer into its mark.
+     *
+     * @param offer the new offer; null withdraws it
+     */
     public void write(@Nullable SpaceOffer offer) throws FsException {
         set(SpaceOffer.NAME, offer == null ? null : offer.text());
     }
@@ -85,7 +95,9 @@ public final class SpaceMarks {
         return new RenewedMark(clock, value -> set(SpaceDemand.PREFIX + "agent." + ident, value));
     }
 
-    /** Returns the mark for {@link #hasArchiver}. */
+    /**
+     * Returns the mark by which the agent that archives into a store shows that it is alive; see {@link #hasArchiver}.
+     */
     public RenewedMark archiverOf(long store) {
         return new RenewedMark(clock, value -> set(ARCHIVER + HexFormat.of().toHexDigits(store), value));
     }

@@ -1,9 +1,9 @@
 /**
- * What an agent knows of the lack of space on the data device (docs/dev/archive-store.md#space).
+ * What an agent knows about a shortage of space on the data device (docs/dev/archive-store.md#space).
  *
- * <p>Mounts and agents meet in marks of the root directory, which {@code SpaceMarks} reads. {@code Pressure} has what
- * was read last, for the threads that archive, release and stage. It also gathers the room that this agent's own
- * staging lacks.
+ * <p>Mounts and agents communicate through marks of the root directory, which {@code SpaceMarks} reads and writes.
+ * {@code Pressure} holds what was last read, for the threads that archive, release and stage. It also collects how much
+ * room this agent's own staging needs.
  */
 @NullMarked
 package org.scoutfs.archive.space;

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.scoutfs.host.HostClock;
 
-/** What has failed and is left alone for a while, twice as long each time. Forgets what does not fit. All threads. */
+/**
+ * Tracks failed keys, and pauses each for a time that doubles with each failure. New keys are ignored while the table
+ * is full. Thread-safe.
+ */
 public final class Backoff<K> {
     private static final int MAX_KEYS = 200_000;
 

@@ -12,17 +12,19 @@ import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 
-/** Stages a batch of requested files for the agent that serves the requests. That agent also ends them. */
+/**
+ * Stages a batch of requested files on behalf of the agent that serves the requests. That agent also ends the requests.
+ */
 public final class BatchRecalls {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The batches take turns with the requests of users as if this user had made them. */
+    /** The pseudo user under which batches are queued, so that they take turns with the requests of real users. */
     private static final int UID = -1;
 
     private BatchRecalls() {}
 
     /**
-     * Requested files, as their queue sees them.
+     * Describes requested files to their {@link SharedQueue}.
      *
      * @param isAwaited whether a program waits for a file
      */
@@ -44,14 +46,20 @@ public final class BatchRecalls {
                             .anyMatch(copy -> !copy.store().layout().needsDrives());
         }
 
-        /** No mover sees what the others are about to stage, so the room is counted here. */
+        /**
+         * Reserves room on the data device for a batch. This is done here, because no mover sees what the others are
+         * about to stage.
+         */
         @Override
         public boolean admit(long bytes) throws FsException {
             return staging.space.take(bytes, StageSpace.Claim.REQUEST);
         }
     }
 
-    /** Returns the files that it has staged. After a stop the queue goes on with those that it has got. */
+    /**
+     * Stages the files of a batch, and returns the inode numbers of those that were staged. After a stop request it
+     * returns at once, but the queue keeps staging the files that it has.
+     */
     public static Set<Long> run(Batch batch, RecallQueue queue, BooleanSupplier stop)
             throws FsException, InterruptedException {
         Staging staging = queue.staging();

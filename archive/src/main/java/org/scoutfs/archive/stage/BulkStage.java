@@ -30,9 +30,9 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 
-/** Stages many files for a command, through a {@link RecallQueue} of its own. One thread calls. */
+/** Stages many files for a command, through its own {@link RecallQueue}. Not thread-safe. */
 public final class BulkStage implements AutoCloseable {
-    /** So many files are put into the order of the store. */
+    /** The number of files that are gathered and then sorted into the order of the store. */
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
@@ -49,15 +49,21 @@ public final class BulkStage implements AutoCloseable {
     private final RecallQueue queue;
     private final List<Named> batch = new ArrayList<>();
 
-    /** Whether all files that were added have had their turn. */
+    /** Whether all added files were tried once, so that all files on tape have their stage requests. */
     private volatile boolean requested;
 
-    /** Why a thread has died. Its files never get a result. */
+    /**
+     * The exception that has killed a staging thread; null if none has. The files of that thread never get a result.
+     */
     private volatile @Nullable Throwable death;
 
     private record Named(long ino, @Nullable String path) {}
 
-    /** @param acceptsOlder as for {@link Sources} */
+    /**
+     * Creates the staging run of a command.
+     *
+     * @param acceptsOlder whether the copy of an older data version may be staged; see {@link Sources}
+     */
     public BulkStage(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.volume = context.volume();
         this.log = context.log();
@@ -79,7 +85,7 @@ public final class BulkStage implements AutoCloseable {
         }
     }
 
-    /** Adds all files of the volume, in the order of their last changes, which is that of packs. */
+    /** Adds all files of the volume in the order of their last changes, which is also their order in packs. */
     public void addAll() throws FsException, IOException, InterruptedException {
         volume.sync();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
@@ -90,7 +96,11 @@ public final class BulkStage implements AutoCloseable {
         }
     }
 
-    /** @param path as the user has named it, if so */
+    /**
+     * Adds a file to stage.
+     *
+     * @param path the path by which the user has named the file; null if there is none
+     */
     public void add(long ino, @Nullable String path) throws FsException, IOException, InterruptedException {
         batch.add(new Named(ino, path));
         if (batch.size() == BATCH) {
@@ -102,11 +112,11 @@ public final class BulkStage implements AutoCloseable {
     }
 
     /**
-     * Returns when all that was added is online or has failed.
+     * Waits until all added files are online or have failed.
      *
-     * @return how many files have failed
+     * @return the number of files that have failed
      * @throws FsException if the volume does not answer
-     * @throws IOException if a store does not
+     * @throws IOException if a store does not answer
      */
     public long finish() throws FsException, IOException, InterruptedException {
         stageBatch();
@@ -125,7 +135,10 @@ public final class BulkStage implements AutoCloseable {
         return run.failed();
     }
 
-    /** All files that have to be loaded are requested before a missing agent ends the command. */
+    /**
+     * Stages one file. If it is on tape and no agent runs that could load it, the command fails, but only after all
+     * such files were requested.
+     */
     private void stage(long ino) throws FsException, IOException {
         try {
             staging.stageNow(ino);
@@ -143,8 +156,8 @@ public final class BulkStage implements AutoCloseable {
     }
 
     /**
-     * A crash of the mount's daemon can leave staged contents offline again, without an error. So a batch is done when
-     * it needs no staging after a sync.
+     * Stages the gathered files, and checks them again after a sync until none needs staging. A crash of the mount's
+     * daemon can leave staged contents offline again without an error.
      */
     private void stageBatch() throws FsException, IOException, InterruptedException {
         List<Named> unconfirmed = List.copyOf(batch);
@@ -162,7 +175,7 @@ public final class BulkStage implements AutoCloseable {
                 "files go offline again while they are staged: stop the agents that release files, and try again");
     }
 
-    /** Returns those that are online now. */
+    /** Tries once to stage the files, and returns those that are online now. */
     private List<Named> stageOnce(List<Named> files) throws FsException, IOException, InterruptedException {
         Map<Long, Named> named = new LinkedHashMap<>();
         files.forEach(file -> named.putIfAbsent(file.ino, file));
@@ -187,7 +200,10 @@ public final class BulkStage implements AutoCloseable {
         return List.copyOf(named.values());
     }
 
-    /** A file whose facts cannot be read gets a job, which says what is wrong. */
+    /**
+     * Returns those of the files that are offline. A file whose facts cannot be read is included, so that its job
+     * reports the error.
+     */
     private List<OfflineFile> offline(List<Long> inos) throws FsException, IOException, InterruptedException {
         Queue<Long> unreadable = new ConcurrentLinkedQueue<>();
         List<Future<List<OfflineFile>>> reading = new ArrayList<>();
@@ -206,7 +222,10 @@ public final class BulkStage implements AutoCloseable {
         return offline;
     }
 
-    /** Returns whether the file is online. What the queue has left for later, a command tries once more at once. */
+    /**
+     * Handles the queue's result for a file, and returns whether the file is online. A file that the queue has
+     * postponed is retried once, immediately.
+     */
     private boolean settle(Named file, RecallResult result) throws FsException, IOException {
         switch (result) {
             case RecallResult.Staged _ -> {

@@ -19,11 +19,14 @@ import org.scoutfs.format.Marks;
 import org.scoutfs.host.HostClock;
 
 /**
- * Asks for files whose copies have to be loaded into a drive. Only one agent has the drives, so the way to it is a
- * stage request in the volume, from its own host as from the others. All threads.
+ * Requests files whose copies are on media that have to be loaded into a drive. Only one agent has the drives, and all
+ * hosts, including its own, reach it through stage requests in the volume. Thread-safe.
  */
 final class LoadRequests {
-    /** The mark with the offset at which a program waits. It comes and goes with that program's request. */
+    /**
+     * The name of the mark that holds the offset at which a program waits. It is set and removed with that program's
+     * stage request.
+     */
     static final String AWAITED_BYTE = Marks.PLAIN + "awaited";
 
     static final long PROGRAM = IndexMark.AWAITED;
@@ -31,10 +34,16 @@ final class LoadRequests {
 
     private static final int MAX_ASKED = 2_000_000;
 
-    /** A failure mark counts only for these: another may be of long ago. */
+    /**
+     * The files that this process has requested. A failure mark counts only for these files, because on others it may
+     * be very old.
+     */
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-    /** The same for {@link #requestDaily}, since {@link #dayNanos}. */
+    /**
+     * The files that {@link #requestDaily} has requested since {@link #dayNanos}. A failure mark counts there only for
+     * these files.
+     */
     private final Set<Long> askedToday = ConcurrentHashMap.newKeySet();
 
     private final HostClock clock;
@@ -46,11 +55,12 @@ final class LoadRequests {
     }
 
     /**
-     * Puts a file into the queue unless it is there.
+     * Sets a stage request on a file, unless it has one.
      *
-     * @param awaitedByte where a program waits; -1 if none does
-     * @return whether it has changed a mark
-     * @throws DamagedObjectException if the last request for it was given up; the next call asks again
+     * @param awaitedByte the offset at which a program waits; -1 if none does
+     * @return whether a mark was changed
+     * @throws DamagedObjectException if the last request for the file has failed for good; the next call requests it
+     *     again
      */
     boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte)
             throws FsException, IOException {
@@ -63,10 +73,11 @@ final class LoadRequests {
     }
 
     /**
-     * For a caller that tries again for ever. Each request for a lost file loads its damaged cartridge, and changes the
-     * file's marks, so that the catalog goes to tape.
+     * Requests a file, but repeats a failed request only once a day. It is for callers that retry for ever. Each
+     * request for a lost file loads its damaged cartridge, and changes the file's marks, so that the catalog is written
+     * to tape again.
      *
-     * @throws DamagedObjectException if its request of that day was given up, and there has been no other since
+     * @throws DamagedObjectException if today's request has failed for good, and there has been no other since
      */
     void requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
         if (clock.nanoTime() - dayNanos >= TimeUnit.DAYS.toNanos(1)) {
@@ -85,12 +96,13 @@ final class LoadRequests {
             LongPredicate failureCounts)
             throws FsException, IOException {
         if (indexes == null) {
-            throw new FsException(Errno.EOPNOTSUPP, "files come from tape only into a volume of format version 2");
+            throw new FsException(
+                    Errno.EOPNOTSUPP, "files can be staged from tape only on a volume of format version 2");
         }
         for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));
-            // A program needs only a part at a time.
+            // "Too large" does not apply to a waiting program, which needs only one part at a time.
             boolean holds =
                     failure != null && isOfStaging(failure) && (awaitedByte < 0 || failure != FailureMark.TOO_LARGE);
             if (marks.isEmpty() && failure != null && holds && failureCounts.test(ino)) {

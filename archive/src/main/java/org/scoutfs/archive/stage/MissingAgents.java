@@ -11,9 +11,9 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.host.HostClock;
 
 /**
- * Whether a command waits in vain for files that only an agent can load. A store's lock is free for a moment when an
- * agent restarts, or takes over from a command or from {@code run --once}; that is not to end hours of waiting. All
- * threads.
+ * Detects that a command waits in vain for files on tape, because no agent runs that could load them. A store's lock is
+ * free for a moment when an agent restarts, or takes over from a command or from {@code run --once}. Such a moment must
+ * not end hours of waiting. Thread-safe.
  */
 public final class MissingAgents {
     private static final long HANDOVER_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -30,7 +30,9 @@ public final class MissingAgents {
         this.clock = clock;
     }
 
-    /** Whether its lock is free, and has been at all calls so far or for a minute. */
+    /**
+     * Whether no agent works for the store: its lock is free, and was never seen held or has been free for a minute.
+     */
     public boolean isMissing(ArchiveStore store) throws IOException {
         return isMissing(store.id(), store.isLocked());
     }

@@ -16,16 +16,17 @@ import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.StagedFile;
 
 /**
- * A file that is to be staged, as far as its facts show where the contents are. It only plans and orders the work: the
- * volume compares the version, and {@link Sources} has the last word on files that are not simple.
+ * A file to stage, with the copies that its facts name. It only serves to plan and order the work: the volume checks
+ * the data version, and {@link Sources} chooses the copies of files that are not simple.
  *
- * @param bytes that are offline, in whole blocks
- * @param simple small, wholly offline, and archived as it is: it can be staged in a batch
- * @param copies of any version, in the order of the stores
- * @param archivedSeconds when the first of them was made
+ * @param bytes the offline bytes, in whole blocks
+ * @param simple whether the file is small, wholly offline, and archived at its present version, so that it can be
+ *     staged in a batch
+ * @param copies the copies of any data version, in the order of the stores
+ * @param archivedSeconds the Unix time at which the first of these copies was made
  */
 public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies, long archivedSeconds) {
-    /** The order in which a store was written. */
+    /** Sorts files into the order in which their copies were written to the store. */
     static final Comparator<OfflineFile> STORE_ORDER = Comparator.comparingLong(OfflineFile::archivedSeconds)
             .thenComparing(OfflineFile::objects)
             .thenComparingLong(OfflineFile::ino);
@@ -34,7 +35,7 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
         return file.stat().isRegular() && file.stat().offlineBlocks() > 0;
     }
 
-    /** Returns a file whose facts were not read. */
+    /** Returns a placeholder for a file whose facts were not read. */
     static OfflineFile unknown(long ino) {
         return new OfflineFile(ino, 0, false, List.of(), 0);
     }
@@ -73,7 +74,7 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
         return null;
     }
 
-    /** Returns a text that is the same for files which lie in the same objects. */
+    /** Returns a key that is the same for files whose copies are in the same objects. */
     String objects() {
         return copies.isEmpty()
                 ? "inode " + Long.toUnsignedString(ino)
@@ -81,7 +82,7 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
                         " ", copies.stream().map(copy -> copy.place().object()).toList());
     }
 
-    /** Returns the stores that it may come from. */
+    /** Returns the stores from which the file may be staged: those with a copy, or all if no copy is known. */
     List<ArchiveStore> stores(StoreSet all) {
         return copies.isEmpty() ? all.all() : copies.stream().map(Copy::store).toList();
     }

@@ -8,9 +8,9 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Reads of files by threads that have a drive. These must not wait for offline contents, since the recall may need that
- * drive. Callers check first that the file is online; but it can be released right then, and no read is without
- * waiting. So such a wait is ended from outside. All threads.
+ * Reads files for threads that hold a tape drive. These threads must not wait for offline contents, because the recall
+ * may need that same drive. Callers first check that the file is online, but it can be released right afterwards, and
+ * there is no read that never waits. So {@link #poll} ends such a wait from another thread. Thread-safe.
  */
 public final class OnlineReads {
     private final Volume volume;
@@ -33,7 +33,11 @@ public final class OnlineReads {
         this.volume = volume;
     }
 
-    /** As {@link VolumeFile#readFully}. @throws FsException EIO also if the bytes are offline */
+    /**
+     * Reads from a file like {@link VolumeFile#readFully}, but fails instead of waiting long for offline contents.
+     *
+     * @throws FsException if the read fails; EIO if the bytes are offline
+     */
     public boolean readFully(long ino, VolumeFile file, long offset, MemorySegment buffer, long bytes)
             throws FsException {
         Read read = new Read(ino, offset, VolumeFile.wholeBlocks(bytes));
@@ -46,8 +50,8 @@ public final class OnlineReads {
     }
 
     /**
-     * Ends the waits of the reads that were in flight at the last poll, too. A program on this host that waits for the
-     * same part just then gets EIO as well.
+     * Ends the wait for offline contents of each read that was already in flight at the previous poll. A program on
+     * this host that waits for the same part at that moment also gets EIO.
      */
     public void poll() throws FsException {
         for (Read read : inFlight) {

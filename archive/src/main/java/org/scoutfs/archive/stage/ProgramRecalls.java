@@ -27,15 +27,15 @@ import org.scoutfs.fs.ArchiveContents.WaitingProgram;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 
 /**
- * Finds the programs that wait on one mount for offline contents, and gives their files to the {@link RecallQueue}. One
- * thread calls {@link #serve}. Waits that are not taken up are still there at the next poll.
+ * Finds the programs that wait for offline contents on one mount, and gives their files to the {@link RecallQueue}. One
+ * thread calls {@link #serve}. A wait that is not queued now is found again by the next poll.
  */
 public final class ProgramRecalls {
     private static final int BLOCK = 4096;
     private static final int PAGE = 4096;
     private static final int MAX_FILES = 4096;
 
-    /** So many of a user's files are taken up although others have used up {@link #MAX_FILES}. */
+    /** The number of files that each user may have queued even if other users have used up {@link #MAX_FILES}. */
     private static final int USER_FILES = 16;
 
     private static final long ADVICE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -51,13 +51,17 @@ public final class ProgramRecalls {
     /** The files that wait for a restore from cold storage, or for their medium. */
     private final Set<Long> cold = ConcurrentHashMap.newKeySet();
 
-    /** Where programs waited when their files were given to the queue. */
+    /** For each queued file, the offset at which a program was waiting when the file was queued. */
     private final Map<Long, Long> awaitedBytes = new ConcurrentHashMap<>();
 
     private final AtomicLong turns = new AtomicLong();
     private long nextAdviceNanos;
 
-    /** @param recalls false: a wait for a file without a stage request ends with ENODATA */
+    /**
+     * Creates the poller.
+     *
+     * @param recalls if false, a program that waits for a file without a stage request gets ENODATA
+     */
     public ProgramRecalls(RecallQueue queue, boolean recalls) {
         this.queue = queue;
         this.staging = queue.staging();
@@ -77,15 +81,15 @@ public final class ProgramRecalls {
         return queue.recalls() == 0;
     }
 
-    /** Returns a number that grows whenever a file is taken up or done with. */
+    /** Returns a counter that grows whenever a file is queued or finished. */
     public long turns() {
         return turns.get();
     }
 
     /**
-     * Takes up the programs that wait now.
+     * Queues the files that programs wait for now.
      *
-     * @return how many places are waited for
+     * @return the number of blocks that programs wait for
      * @throws FsException if the volume does not answer
      */
     public int serve() throws FsException {
@@ -126,7 +130,7 @@ public final class ProgramRecalls {
             int uid = uids.getOrDefault(ino, 0);
             FileFacts file = facts.get(ino);
             if (readAhead.isInFlight(ino)) {
-                // It has become the neighbour of another recall while the mount was asked.
+                // Another recall has begun to read this file ahead while the mount was being asked.
                 continue;
             }
             if (!recalls
@@ -144,7 +148,10 @@ public final class ProgramRecalls {
         }
     }
 
-    /** The facts choose the lane. With one store there is no choice, and the program is spared the call. */
+    /**
+     * Reads the facts of the files, which determine their lane. With only one store and recalls enabled it reads none,
+     * to save the waiting program the time.
+     */
     private Map<Long, FileFacts> facts(List<Long> inos) throws FsException {
         Map<Long, FileFacts> facts = new HashMap<>();
         if (!recalls || staging.stores().all().size() > 1) {
@@ -174,7 +181,7 @@ public final class ProgramRecalls {
                     readAhead.recall(ino, uid);
                 }
             } catch (FsException e) {
-                // The job reports what is wrong with the file that is waited for.
+                // Ignored: the file's job reports any problem with the file that the program waits for.
             }
         }
 
@@ -211,7 +218,7 @@ public final class ProgramRecalls {
             case RecallResult.Cold _ -> waitsForCold(ino);
             case RecallResult.Unloaded _ -> requestLoad(ino, uid);
             case RecallResult.Failed failed when !failed.inPart() -> fail(ino, failed.why());
-            // A file that has only changed is taken up again by the next poll.
+            // A file that has changed but still exists is queued again by the next poll.
             case RecallResult.Changed _ when !volume.isOpenable(ino) -> fail(ino, "it was removed");
             default -> {}
         }
@@ -222,7 +229,10 @@ public final class ProgramRecalls {
         cold.add(ino);
     }
 
-    /** The programs go on when the contents are staged, on whichever host. */
+    /**
+     * Sets stage requests for a file on tape and its neighbours. The waiting programs continue when any host has staged
+     * the contents.
+     */
     private void requestLoad(long ino, int uid) throws FsException {
         VolumeIndexes indexes = staging.indexes();
         IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), LoadRequests.PROGRAM);

@@ -20,37 +20,47 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /**
- * A trick: a program that walks through files finds the next ones online. That saves {@code grep -r} a request for each
- * small file ({@code bench/recall.sh}), and keeps many larger files in flight ({@code bench/far.sh}). All threads.
+ * Stages the neighbours of a recalled file, so that a program that walks through files finds the next ones online. This
+ * optimization saves {@code grep -r} a request for each small file ({@code bench/recall.sh}), and keeps many larger
+ * files in flight ({@code bench/far.sh}). Thread-safe.
  *
- * <p>A user's first recall in a directory or pack brings that file alone. The next one brings four more, and each after
- * it twice as many. These are the offline files that follow in a listing of the directory, then those that precede, and
- * then the same owner's files with the next inode numbers, which is how the next directories of a copied tree are
- * numbered. A program that reads in another order misses more often, and so has the whole directory soon. If room is
- * short, files are released again at once. So a file that has just come is then not read ahead again.
+ * <p>A user's first recall in a directory or pack stages only that file. The next recall stages four more, and each
+ * later one twice as many. The neighbours are the offline files that follow in a listing of the directory, then those
+ * that precede, and then the same owner's files with the next inode numbers, because the next directories of a copied
+ * tree have these. A program that reads in another order misses more often, and so soon gets the whole directory. If
+ * room is short, files are released again at once, so a file that was just staged is then not read ahead again.
  */
 final class ReadAhead {
     private static final int FIRST_FILES = 4;
     private static final int MAX_FILES = 2048;
-    /** The window has so many bytes for each of its files, but at most {@link #MAX_BYTES}. */
+    /** The bytes that are read ahead for each file of the window. The total is at most {@link #MAX_BYTES}. */
     private static final long BYTES_PER_FILE = 512 << 10;
 
     private static final long MAX_BYTES = 16 << 20;
 
-    /** Neighbours that need a request of their own come only if they are so many, and with so many requests. */
+    /**
+     * Neighbours that need their own request to the store are read ahead only in batches of at least this number of
+     * files, and with at most {@code MAX_REQUESTS} requests.
+     */
     private static final int MIN_BATCH_FILES = 4;
 
     private static final int MAX_REQUESTS = 4;
 
-    /** After such a pause a walk is over. */
+    /** A user's walk through files counts as ended after this time without a recall. */
     private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Loading a medium takes minutes, and the neighbours in an archive cost it little more. */
+    /**
+     * Replaces {@link #WALK_NANOS} for files on tape. Loading a medium takes minutes, and reading the neighbours in a
+     * tar file adds little to that.
+     */
     private static final long LOADED_WALK_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     private static final int LOADED_FACTOR = 16;
 
-    /** Files that are staged one by one are read ahead if they have at most so many bytes, each and in all. */
+    /**
+     * The maximum size of a file that is read ahead on its own, outside of a batch. {@code MAX_SINGLES_BYTES} limits
+     * their total.
+     */
     private static final long MAX_SINGLE_BYTES = 64 << 20;
 
     private static final long MAX_SINGLES_BYTES = 512 << 20;
@@ -65,7 +75,7 @@ final class ReadAhead {
     private final LongPredicate isStaging;
     private final Set<Long> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** The least recent first. */
+    /** The walks of users by area, the least recent first. */
     @GuardedBy("this")
     private final Map<Area, Walk> walks = new LinkedHashMap<>();
 
@@ -73,24 +83,31 @@ final class ReadAhead {
     @GuardedBy("this")
     private final SequencedMap<Long, Long> recent = new LinkedHashMap<>();
 
-    /** Where a user reads: a directory's number, or packs. */
+    /** An area in which one user reads: a directory, named by its inode number, or the packs with a file's copies. */
     private record Area(int uid, String name) {}
 
     private record Walk(int files, long nanos) {}
 
-    /** @param isStaging the files that other work has taken up */
+    /**
+     * Creates the read-ahead.
+     *
+     * @param isStaging whether other work is already staging a file
+     */
     ReadAhead(RecallQueue queue, LongPredicate isStaging) {
         this.queue = queue;
         this.staging = queue.staging();
         this.isStaging = isStaging;
     }
 
-    /** Whether a file comes with another one just now. */
+    /** Whether a file is being read ahead in a batch right now. */
     boolean isInFlight(long ino) {
         return inFlight.contains(ino);
     }
 
-    /** Stages a small file that a user waits for together with its neighbours, or starts those of a larger one. */
+    /**
+     * Reads ahead for a file that a user's program waits for. A small file is staged here together with its neighbours.
+     * For a larger file, only the neighbours are queued.
+     */
     void recall(long ino, int uid) throws FsException {
         VolumeIndexes indexes = staging.indexes();
         List<FileFacts> found = indexes == null ? List.of() : indexes.facts(List.of(ino), true, (_, _) -> {});
@@ -116,7 +133,7 @@ final class ReadAhead {
         List<OfflineFile> all = new ArrayList<>(List.of(wanted));
         for (OfflineFile file : files) {
             room -= file.bytes();
-            // Other work may have taken a neighbour up while the mount was asked.
+            // Other work may have begun to stage a neighbour while the mount was being asked.
             if (room >= 0 && !isStaging.test(file.ino())) {
                 all.add(file);
             }
@@ -154,7 +171,10 @@ final class ReadAhead {
                         .anyMatch(copy -> !copy.store().layout().needsDrives());
     }
 
-    /** The window has twice the bytes of the wanted file for each of its files, and only room that is ample. */
+    /**
+     * Queues the neighbours of a larger file. For each file of the window it allows twice the size of the wanted file,
+     * but only if the data device has ample room.
+     */
     private void startSingles(VolumeIndexes indexes, FileFacts facts, OfflineFile wanted, int uid) throws FsException {
         int window = grow(WALK_NANOS, areas(uid, facts, wanted).subList(0, 1));
         long room = Math.min(MAX_SINGLES_BYTES, 2L * window * wanted.bytes());
@@ -166,7 +186,10 @@ final class ReadAhead {
         }
     }
 
-    /** The neighbours in its archive that are to be requested with a file whose medium has to be loaded. */
+    /**
+     * Returns the neighbours in the same tar file that should be requested together with a file whose medium has to be
+     * loaded.
+     */
     List<Long> onSameMedium(VolumeIndexes indexes, long ino, int uid) throws FsException {
         List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
         if (found.isEmpty() || found.getFirst().links().isEmpty()) {
@@ -191,7 +214,10 @@ final class ReadAhead {
                 new Area(uid, Long.toString(facts.links().getFirst().directory())), new Area(uid, file.objects()));
     }
 
-    /** @return how many neighbours come with this recall */
+    /**
+     * Notes a recall in the given areas and grows their window. Returns the number of neighbours to stage with this
+     * recall.
+     */
     private synchronized int grow(long walkNanos, List<Area> areas) {
         long now = staging.clock.nanoTime();
         int files = 0;
@@ -215,7 +241,7 @@ final class ReadAhead {
         return neighbours(indexes, of, window, Math.min(maxBytes, window * BYTES_PER_FILE), OfflineFile::simple);
     }
 
-    /** In the order in which they are expected to be read. */
+    /** Returns the offline neighbours of a file, in the order in which they are expected to be read. */
     private List<OfflineFile> neighbours(
             VolumeIndexes indexes, FileFacts of, int window, long maxBytes, Predicate<OfflineFile> kind)
             throws FsException {
@@ -243,7 +269,10 @@ final class ReadAhead {
         return files;
     }
 
-    /** The batches that are worth their requests, in the order of the files, of which the first is waited for. */
+    /**
+     * Groups the files into batches, and returns those that are worth a request, in the order of the files. The first
+     * file is the one that the program waits for.
+     */
     private List<List<OfflineFile>> batches(List<OfflineFile> files) {
         Map<Long, Integer> ranks = new LinkedHashMap<>();
         files.forEach(file -> ranks.putIfAbsent(file.ino(), ranks.size()));
@@ -265,7 +294,7 @@ final class ReadAhead {
         try {
             for (List<OfflineFile> batch : batches) {
                 if (staging.small.stage(batch).contains(batch.getFirst())) {
-                    // cold, damaged or without room: the program is not to wait for more of that
+                    // The batch is cold, damaged or lacks room. Do not make the program wait for more failures.
                     return;
                 }
             }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.UnloadedException;
 
 /**
- * The lane of stores whose media have to be loaded. It reads the requested files in an order of its own, and ends their
- * requests itself. All threads.
+ * The queue for requested files in stores whose media have to be loaded. It reads the files in its own order, and ends
+ * their requests itself. Thread-safe.
  */
 public interface RecallLane {
     /** The lane of an agent without drives. */
@@ -22,24 +22,29 @@ public interface RecallLane {
         }
     };
 
-    /** @param awaited whether a program waits for the file now */
+    /**
+     * Whether the file is already in this lane.
+     *
+     * @param awaited whether a program waits for the file now
+     */
     boolean has(long ino, boolean awaited);
 
     /**
-     * Offers a file.
+     * Offers a file to the lane.
      *
-     * @param next where a job has stopped; null if none has run, and then it takes only a file that no other store has
-     * @return false if it does not take the file
+     * @param next the failure that shows where the file's job has stopped. Null if no job has run; the lane then takes
+     *     the file only if no other store has it
+     * @return false if the lane does not take the file
      */
     boolean add(OfflineFile file, @Nullable UnloadedException next, boolean awaited) throws IOException;
 
-    /** The room for staging at one moment. */
+    /** A snapshot of the room that the data device has for staging. */
     @FunctionalInterface
     interface Room {
         /**
-         * Returns whether a file can be begun, and demands room for it if not.
+         * Returns whether there is room to begin staging a file. If there is not, it demands the room.
          *
-         * @param program whether a program waits for it, which needs only a part at a time
+         * @param program whether a program waits for the file, and so needs only one part at a time
          */
         boolean fits(long bytes, boolean program);
     }

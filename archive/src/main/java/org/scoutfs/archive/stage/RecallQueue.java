@@ -29,13 +29,15 @@ import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.error.FsException;
 
 /**
- * The files that one process has to stage. It decides what runs when, and when a file is tried again. All threads.
+ * The queue of the files that one process has to stage. It decides what runs when, and when a file is retried.
+ * Thread-safe.
  *
- * <p>Each store has a lane with so many places for programs, and so many for requests. A piece of work takes a place in
- * the lane of the best store that has its files. So a store that hangs holds up only the files that no other store has,
- * and no program waits behind a request. Within a lane users take turns, a slice or a batch at a time.
+ * <p>Each store has one lane for programs, one for read-ahead and one for requests, and each lane runs a limited number
+ * of pieces of work at once. A piece runs in a lane of the best store that has its files. So a store that hangs delays
+ * only the files that no other store has, and no program waits behind a request. Within a lane, users take turns, a
+ * slice or a batch at a time.
  *
- * <p>A few places of each kind are always there. The others are for small pieces, and need a slot of the store's link.
+ * <p>Each lane can always run a few pieces. Further pieces must be small, and need a slot of the store's link.
  */
 public final class RecallQueue {
     private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -43,7 +45,10 @@ public final class RecallQueue {
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** A larger file has parts in flight instead. */
+    /**
+     * The maximum size of a piece that may run beyond the assured number of its lane. A larger file has several parts
+     * in flight instead.
+     */
     private static final long MAX_EXTRA_BYTES = 2L * ArchiveStore.PART_BYTES;
 
     private static final Listener NOBODY = (_, _, _) -> {};
@@ -51,7 +56,7 @@ public final class RecallQueue {
     private final Staging staging;
     private final StoreSet stores;
     private final Recaller recaller;
-    /** It orders no restores, since nobody has asked for its files. */
+    /** The recaller for read-ahead. It orders no restores from cold storage, because nobody has asked for its files. */
     private final Recaller aheadRecaller;
 
     private final Executor threads;
@@ -59,18 +64,21 @@ public final class RecallQueue {
     private final RecallLane loading;
     private final Map<Priority, Backoff<Long>> retries;
 
-    /** The files that programs wait for, and for which room is being made. */
+    /** The short pauses of files that programs wait for, and for which room is being made. */
     private final Backoff<Long> lackingRoom;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** The pieces that wait. The route whose turn it is comes first. */
+    /** The waiting pieces by route. The route whose turn it is comes first. */
     private final SequencedMap<Route, Turns<Queued>> waiting = new LinkedHashMap<>();
 
     private final Map<Lane, Integer> running = new HashMap<>();
 
-    /** The files that wait or run, with the jobs of those that programs wait for. */
+    /**
+     * The jobs of the files that are queued or running for programs, by inode number. {@code requested} has the other
+     * queued or running files.
+     */
     private final Map<Long, StageJob> recalled = new ConcurrentHashMap<>();
 
     private final Set<Long> requested = ConcurrentHashMap.newKeySet();
@@ -78,11 +86,11 @@ public final class RecallQueue {
     /** For whom a file is staged. */
     enum Priority {
         PROGRAM(8),
-        /** A program is expected to read it next. */
+        /** The file is read ahead, because a program is expected to read it next. */
         AHEAD(2),
         REQUEST(4);
 
-        /** So many places of a lane need no slot. */
+        /** The number of pieces that a lane of this priority may run without a slot of the store's link. */
         final int assured;
 
         Priority(int assured) {
@@ -90,7 +98,10 @@ public final class RecallQueue {
         }
     }
 
-    /** How many pieces run in the lane of one store at most. Read-ahead has as many places as requests. */
+    /**
+     * The maximum number of pieces that run at once in each lane of one store. Read-ahead has the same limit as
+     * requests.
+     */
     public record Capacity(int programs, int requests) {
         /** Returns how many threads the queue can keep busy. */
         public int threads(StoreSet stores) {
@@ -98,7 +109,7 @@ public final class RecallQueue {
         }
     }
 
-    /** Learns what becomes of files. It is called on the threads that stage, and must not wait for them. */
+    /** Receives the results of files. It is called on the staging threads, and must not wait for them. */
     interface Listener {
         /** Is called before the first slice of a file that a program waits for. */
         default void starting(long ino, int uid) {}
@@ -117,7 +128,7 @@ public final class RecallQueue {
         }
     }
 
-    /** Pieces that may come from the same stores. */
+    /** The key of a queue of pieces that have the same priority and can be read from the same stores. */
     private record Route(Priority priority, List<ArchiveStore> stores) {}
 
     private record Lane(long store, Priority priority) {}
@@ -125,7 +136,9 @@ public final class RecallQueue {
     private record Running(Queued queued, Lane lane, StoreLink.@Nullable Slot slot) {}
 
     /**
-     * @param threads has {@link Capacity#threads}
+     * Creates a queue.
+     *
+     * @param threads an executor with {@link Capacity#threads} threads
      * @param loading takes the requested files whose media this process can load
      */
     public RecallQueue(Staging staging, Executor threads, Capacity places, RecallLane loading) {
@@ -158,17 +171,17 @@ public final class RecallQueue {
         return Objects.requireNonNull(retries.get(priority));
     }
 
-    /** Whether a file waits or runs. */
+    /** Whether a file is queued or being staged. */
     public boolean contains(long ino) {
         return recalled.containsKey(ino) || requested.contains(ino);
     }
 
-    /** Returns how many files wait or run for programs. */
+    /** Returns the number of files that are queued or being staged for programs. */
     int recalls() {
         return recalled.size();
     }
 
-    /** Whether a requested file is in no lane, and its last failure is long enough ago. */
+    /** Whether a requested file may be added now: it is in no lane, and the pause after its last failure is over. */
     boolean takesRequest(long ino, boolean awaited) {
         return !loading.has(ino, awaited)
                 && !contains(ino)
@@ -176,15 +189,16 @@ public final class RecallQueue {
                 && !retries(Priority.REQUEST).isPaused(ino);
     }
 
-    /** Lets a request rest as if it had failed. */
+    /** Postpones the request for a file as if it had failed. */
     void putOffRequest(long ino) {
         retries(Priority.REQUEST).failed(ino);
     }
 
     /**
-     * Notes where a program waits in a file that is being staged.
+     * Notes the offset at which a program waits, if the file is being staged.
      *
-     * @return whether the file has to be added: it is not here, and its last failure is long enough ago
+     * @return whether the caller has to add the file: it is not queued for a program, and the pause after its last
+     *     failure is over
      */
     boolean want(long ino, long offset) {
         StageJob job = recalled.get(ino);
@@ -197,9 +211,9 @@ public final class RecallQueue {
     }
 
     /**
-     * Adds a file that a program waits for at an offset. It starts with the next {@link #poll}.
+     * Adds a file that a program waits for at an offset. Staging starts with the next {@link #poll}.
      *
-     * @return false if it has just begun to be read ahead
+     * @return false if read-ahead has just begun to stage the file
      */
     boolean recall(OfflineFile file, long offset, int uid, Listener listener) {
         StageJob job = new StageJob(staging, file.ino(), offset);
@@ -210,7 +224,10 @@ public final class RecallQueue {
         return true;
     }
 
-    /** Starts files that a user's program is expected to read, in that order. What fails is left to its recall. */
+    /**
+     * Starts staging files that a user's program is expected to read, in that order. A file that fails is left until a
+     * program recalls it.
+     */
     void readAhead(List<OfflineFile> files, int uid) {
         enqueue(
                 files.stream()
@@ -242,17 +259,24 @@ public final class RecallQueue {
                 false);
     }
 
-    /** A small file needs no job to find out which medium it begins on. */
+    /**
+     * Offers a small file directly to the lane for media, and returns whether it was taken. A small file needs no job
+     * to find its first medium.
+     */
     private boolean goesToLane(OfflineFile file, Listener listener) {
         try {
             return file.simple() && loading.add(file, null, listener.isAwaited(file.ino()));
         } catch (IOException e) {
-            // Its job meets the same failure, and reports it.
+            // The file's job will hit the same failure, and report it.
             return false;
         }
     }
 
-    /** @param first whether they go before the other pieces of their user */
+    /**
+     * Adds pieces to the queues of their routes.
+     *
+     * @param first whether they go before the other pieces of their user
+     */
     private void enqueue(List<Queued> pieces, boolean first) {
         lock.lock();
         try {
@@ -266,7 +290,7 @@ public final class RecallQueue {
         }
     }
 
-    /** Returns how many pieces of a user wait for a place. */
+    /** Returns the number of a user's pieces of one priority that wait to run. */
     int waiting(int uid, Priority priority) {
         lock.lock();
         try {
@@ -279,7 +303,7 @@ public final class RecallQueue {
         }
     }
 
-    /** Waits at most so long until a condition holds that depends on what listeners have learned. */
+    /** Waits up to {@code nanos} for a condition that depends on the results which listeners have received. */
     void await(long nanos, BooleanSupplier until) throws InterruptedException {
         lock.lock();
         try {
@@ -291,7 +315,10 @@ public final class RecallQueue {
         }
     }
 
-    /** Starts what has a place now. A store may have gone down or come back, so it has to be called now and then. */
+    /**
+     * Starts all pieces whose lane has room now. It must be called periodically, because a store may go down or come
+     * back.
+     */
     void poll() {
         for (Running next = take(null); next != null; next = take(null)) {
             Running first = next;
@@ -326,7 +353,11 @@ public final class RecallQueue {
         return job != null && (job.isWanted() || queued.listener.isAwaited(job.ino()));
     }
 
-    /** @param freed the lane of a piece that has ended */
+    /**
+     * Takes the next piece that may run; null if there is none.
+     *
+     * @param freed the lane of a piece that has just ended; null if none has
+     */
     private @Nullable Running take(@Nullable Lane freed) {
         lock.lock();
         try {
@@ -369,7 +400,10 @@ public final class RecallQueue {
         return new Lane(route.stores.isEmpty() ? 0 : stores.best(route.stores).id(), route.priority);
     }
 
-    /** Store and device belong to the programs first, but programs that never stop do not stop the requests. */
+    /**
+     * Returns how many pieces a lane may run at once. While programs are served from a store, its requests are limited
+     * to one: programs come first, but cannot starve the requests.
+     */
     private int places(Lane lane) {
         return switch (lane.priority) {
             case PROGRAM -> places.programs;
@@ -378,7 +412,10 @@ public final class RecallQueue {
         };
     }
 
-    /** Requests that wait for stores which are all down would keep those of the same user from being read. */
+    /**
+     * Removes and returns the requests and read-aheads whose stores are all down. They would keep the same user's other
+     * requests from being read.
+     */
     private List<Queued> evict() {
         lock.lock();
         try {
@@ -408,7 +445,7 @@ public final class RecallQueue {
                 return;
             }
             if (queued.first && queued.priority == Priority.AHEAD && recalled.putIfAbsent(job.ino(), job) != null) {
-                // A program has come to it first.
+                // A program has recalled the file first.
                 requested.remove(job.ino());
                 return;
             }
@@ -418,7 +455,7 @@ public final class RecallQueue {
             RecallResult result = (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).slice(queued.piece);
             measure(now, result instanceof RecallResult.Staged && job.hasRead());
             if (result == null) {
-                // A request goes on before the next one, so that each file is read in one go.
+                // A request continues before the next one starts, so that each file is read in one go.
                 enqueue(List.of(queued.next(queued.piece)), queued.priority != Priority.PROGRAM);
             } else {
                 end(queued, files, toLane(queued, result));
@@ -434,7 +471,10 @@ public final class RecallQueue {
         }
     }
 
-    /** The files that a batch leaves offline get jobs, which say what is wrong. Returns whether there are none. */
+    /**
+     * Stages a batch, and returns whether all its files are online. Each file that stays offline gets a job, which
+     * reports the reason.
+     */
     private boolean runBatch(Queued queued) throws FsException {
         List<OfflineFile> files = queued.piece.files;
         List<OfflineFile> left =

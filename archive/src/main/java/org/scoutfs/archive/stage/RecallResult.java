@@ -9,34 +9,38 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.FailureMark;
 
-/** What became of a file that was to be staged. */
+/** The result of trying to stage one file. */
 public sealed interface RecallResult {
-    /** Nothing is offline any more that the archive has, or that is waited for and has room. */
+    /**
+     * Staging is done: everything that the archive has of the file is online or, if the file does not fit, everything
+     * that a program waits for and that has room.
+     */
     record Staged() implements RecallResult {}
 
     /** The file was changed or removed meanwhile. */
     record Changed() implements RecallResult {}
 
     /**
-     * A restore of its copy is ordered.
+     * The file's copy is in cold storage, and its restore is ordered.
      *
-     * @param objects the same for files that wait for the same restore
+     * @param objects a key that is the same for files that wait for the same restore
      */
     record Cold(String objects) implements RecallResult {}
 
-    /** Its copy has to be loaded into a drive. */
+    /** The file's copy is on a medium that has to be loaded into a drive. */
     record Unloaded(UnloadedException where) implements RecallResult {}
 
-    /** A {@link RecallLane} has taken it, and ends its request. */
+    /** A {@link RecallLane} has taken over the file, and will end its request. */
     record InLane() implements RecallResult {}
 
     /**
-     * It cannot be staged now.
+     * The file cannot be staged now, and is retried later.
      *
-     * @param why null if it was not tried, since that has just failed for another file
+     * @param why the failure; null if the file was not tried, for example because its store has just failed for another
+     *     file
      */
     record Later(@Nullable Exception why) implements RecallResult {
-        /** Whether the volume has no space for it. */
+        /** Whether the file failed because the volume has no space for it. */
         public boolean lacksRoom() {
             return why instanceof FsException e && e.errno() == Errno.ENOSPC;
         }
@@ -56,9 +60,9 @@ public sealed interface RecallResult {
     }
 
     /**
-     * Repeating would not help.
+     * The file cannot be staged, and a retry would not help.
      *
-     * @param inPart whether the rest of the file was staged
+     * @param inPart whether only a part has failed, and the rest of the file was staged
      */
     record Failed(FailureMark mark, String why, boolean inPart) implements RecallResult {}
 }

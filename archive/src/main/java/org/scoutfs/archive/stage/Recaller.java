@@ -17,18 +17,23 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.FailureMark;
 
-/** Does one piece of the work of staging, and decides which failures are for good. All threads. */
+/** Runs one piece of staging work, and decides which failures are permanent. Thread-safe. */
 public final class Recaller {
-    /** Between two polls whether an object was restored from cold storage, which takes minutes to hours. */
+    /**
+     * The time between two checks whether an object has been restored from cold storage, which takes minutes to hours.
+     */
     private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Staging staging;
     private final Volume volume;
 
-    /** One request shows that a pack is cold for all files in it. */
+    /**
+     * The objects that were just found cold. Their files are not tried for a while, because one request shows that a
+     * whole pack is cold.
+     */
     private final Backoff<String> coldObjects;
 
-    /** A batch of small files; or one file, whose job does a slice each time. */
+    /** A unit of staging work: either a batch of small files, or one file whose job stages it a slice at a time. */
     public static final class Piece {
         final List<OfflineFile> files;
         final @Nullable StageJob job;
@@ -38,7 +43,7 @@ public final class Recaller {
             this.job = job;
         }
 
-        /** Returns the bytes that are offline; 0 if that is not known. */
+        /** Returns the offline bytes of the piece's files; 0 if they are not known. */
         long bytes() {
             return files.stream().mapToLong(OfflineFile::bytes).sum();
         }
@@ -55,7 +60,7 @@ public final class Recaller {
         return new Piece(List.of(file), new StageJob(staging, file.ino(), StageJob.WHOLE));
     }
 
-    /** Returns why a file is not to be tried now; null if it may be. */
+    /** Returns the result for a file that should not be tried now; null if it may be tried. */
     @Nullable
     RecallResult heldUp(OfflineFile file) {
         if (coldObjects.isPaused(file.objects())) {
@@ -66,15 +71,15 @@ public final class Recaller {
         return down || staging.stop.getAsBoolean() ? new RecallResult.Later(null) : null;
     }
 
-    /** Lets the files of cold objects be tried at once, for a caller that has seen restores end. */
+    /** Forgets which objects were cold, so that their files are tried at once. The caller has seen restores finish. */
     void forgetCold() {
         coldObjects.clear();
     }
 
     /**
-     * Does a slice of a piece with one file.
+     * Stages the next slice of a piece that has one file.
      *
-     * @return null if there is more to do
+     * @return the file's result; null if more slices are needed
      * @throws FsException if the mount has ended
      */
     public @Nullable RecallResult slice(Piece piece) throws FsException {
@@ -114,7 +119,10 @@ public final class Recaller {
         return new RecallResult.Failed(FailureMark.LOST, why, inPart);
     }
 
-    /** A program goes on waiting whatever the volume says: only lost contents give it an error. */
+    /**
+     * Turns an error of the volume into a result. A waiting program keeps waiting after any such error: only lost
+     * contents make it fail.
+     */
     private RecallResult refused(FsException e, StageJob job) throws FsException {
         if (!volume.isAlive()) {
             throw e;
@@ -123,7 +131,7 @@ public final class Recaller {
             return new RecallResult.Changed();
         }
         if (e.errno() == Errno.ENOSPC && job.isAwaited()) {
-            // The blocks that count as free may be with other mounts.
+            // Demand room, because the blocks that count as free may be held by other mounts.
             staging.space.demand(ArchiveStore.PART_BYTES, StageSpace.Claim.AWAITED);
         }
         FailureMark forGood = job.isAwaited()
@@ -141,7 +149,7 @@ public final class Recaller {
         return forGood == null ? new RecallResult.Later(e) : new RecallResult.Failed(forGood, Failures.line(e), false);
     }
 
-    /** Logs that the request for a file is given up. */
+    /** Logs that the request for a file has failed for good. */
     public void reportFailed(long ino, RecallResult.Failed failed) {
         staging.log.problem("cannot stage " + volume.name(ino) + ", the request for it fails: " + failed.why());
     }

@@ -18,16 +18,17 @@ import org.scoutfs.format.IndexMark;
 /** Ends the stage requests for files, of all users who have asked for them. */
 public record RequestMarks(Volume volume, VolumeIndexes indexes) {
     /**
-     * Ends the requests for those of some files that are online, and for those that have failed.
+     * Ends the requests for those of the given files that are online or have failed. A failed file gets its failure
+     * mark first.
      *
-     * @return the files that stay in the queue
+     * @return the files whose requests remain
      */
     public Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
         Set<Long> stay = new HashSet<>();
         if (inos.isEmpty()) {
             return stay;
         }
-        // A crash of the mount's daemon can leave staged contents offline again, without an error.
+        // Sync first: a crash of the mount's daemon can leave staged contents offline again, without an error.
         volume.sync();
         List<AttributeChange> failed = new ArrayList<>();
         List<AttributeChange> removals = new ArrayList<>();
@@ -39,7 +40,7 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
                 if (failure != null) {
                     failed.add(new AttributeChange(file.ino(), FailureMark.NAME, failure.value()));
                 } else if (awaited >= 0 && !lacksContents(file, awaited, awaited + VolumeFile.BLOCK)) {
-                    // The program has got its part, and asks again for the next one.
+                    // End only the program's request: it has got its part, and asks again for the next one.
                     marks = marks.stream()
                             .filter(mark -> mark.low() == LoadRequests.PROGRAM)
                             .toList();
@@ -58,7 +59,7 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
         return stay;
     }
 
-    /** Blocks beyond the end may stay offline. */
+    /** Whether a range of a file has offline contents. Offline blocks beyond the end of the file do not count. */
     private boolean lacksContents(FileFacts facts, long from, long to) {
         if (!OfflineFile.isOffline(facts)) {
             return false;

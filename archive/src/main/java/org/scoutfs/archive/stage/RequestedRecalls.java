@@ -29,29 +29,34 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * Follows the stage requests of users, which are the marks of one index, and gives their files to the
- * {@link RecallQueue}. One thread.
+ * Reads the stage requests of users, which are marks in one index, and gives their files to the {@link RecallQueue}.
+ * Not thread-safe.
  *
- * <p>Each user has a cursor that passes through their entries again and again, a window at a time. A file that cannot
- * be staged now stays in the index for a later pass. So the first pass orders all restores from cold storage, and gives
- * all that has to be loaded to its lane. The agents of other hosts take a part of a backlog.
+ * <p>Each user has a cursor that passes through that user's entries repeatedly, a window at a time. A file that cannot
+ * be staged now stays in the index for a later pass. So the first pass orders all restores from cold storage, and hands
+ * all files on tape to their lane. The agents of other hosts take over part of a backlog.
  */
 public final class RequestedRecalls {
-    /** The windows of all users share so many entries. */
+    /** The total number of index entries in the windows of all users. */
     private static final int ALL_ENTRIES = 32_768;
 
     private static final int MIN_WINDOW = 16;
     private static final int MAX_WINDOW = 4096;
 
-    /** A user's next window is read when no more pieces than this wait for a place. */
+    /** A user's next window is read when no more than this number of the user's pieces wait in the queue. */
     private static final int LOW_PIECES = 4;
 
-    /** Between two passes, and more for each entry that was left. */
+    /**
+     * The pause between two passes through a user's requests. It grows by {@code ENTRY_NANOS} for each request that was
+     * left.
+     */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long ENTRY_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Ending requests costs a commit, so results are gathered for so long. */
+    /**
+     * How long results are gathered before their requests are ended together, because ending requests costs a commit.
+     */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -62,10 +67,16 @@ public final class RequestedRecalls {
     private final BooleanSupplier serves;
     private final Map<Long, User> users = new TreeMap<>();
 
-    /** The files that were given to the queue and are not settled, and whether a program waits for each. */
+    /**
+     * The files that are being worked on and whose results are not processed yet. The value is true if a program waits
+     * for the file.
+     */
     private final Map<Long, Boolean> given = new ConcurrentHashMap<>();
 
-    /** Those of them that wait for the queue or a mover, in a line for each user, and the users who have some. */
+    /**
+     * The files that wait for the {@link RecallQueue} or for a mover, in one line per user. {@code lines} has the users
+     * with such files.
+     */
     private final SharedQueue<OfflineFile> waiting;
 
     private final Set<Integer> lines = new TreeSet<>(Integer::compareUnsigned);
@@ -74,7 +85,7 @@ public final class RequestedRecalls {
     private final RecallQueue.Listener listener = new Results();
     private long nextLogNanos;
 
-    /** Whether a request was left because of a failure or a cold copy. */
+    /** Whether any request was left unfinished because of a failure or a cold copy. */
     private boolean incomplete;
 
     private record Ended(long ino, int uid, RecallResult result) {}
@@ -85,7 +96,7 @@ public final class RequestedRecalls {
         long notBeforeNanos;
         int passes;
 
-        /** The entries of this pass, and those among them that were given to the queue or have ended. */
+        /** The number of index entries seen in this pass. {@code taken} counts those that were queued or have ended. */
         long seen;
 
         long taken;
@@ -110,7 +121,11 @@ public final class RequestedRecalls {
         }
     }
 
-    /** @param serves whether this agent is the one to serve; asked only while the index has entries */
+    /**
+     * Creates the reader of requests.
+     *
+     * @param serves whether this agent is the one that serves requests; it is asked only while the index has entries
+     */
     public RequestedRecalls(RecallQueue queue, BooleanSupplier serves) {
         this.queue = queue;
         this.staging = queue.staging();
@@ -131,9 +146,9 @@ public final class RequestedRecalls {
     }
 
     /**
-     * Makes one pass through all requests that were committed.
+     * Makes one pass through all committed requests.
      *
-     * @return whether none had to be left or given up
+     * @return whether all were served, and none was postponed or has failed
      */
     public boolean drain() throws FsException, InterruptedException {
         VolumeIndexes indexes = staging.indexes();
@@ -175,7 +190,7 @@ public final class RequestedRecalls {
         return !reading.isEmpty() || !given.isEmpty();
     }
 
-    /** Keeps the queue busy for a moment, or until one of some users needs the next window. */
+    /** Keeps the queue filled for a moment, or until one of the given users needs the next window. */
     private void gather(List<User> reading) throws InterruptedException {
         long end = clock.nanoTime() + GATHER_NANOS;
         BooleanSupplier needsFiles = () -> lines.stream().anyMatch(this::isLow);
@@ -196,7 +211,7 @@ public final class RequestedRecalls {
     private void takeReturned() {
         for (SharedQueue.Returned<OfflineFile> one : waiting.returned()) {
             if (one.done()) {
-                // The mover's own times reach this agent only some seconds later, through the stores.
+                // Note the use here, because the mover's own note arrives only seconds later, through the stores.
                 staging.stores().used(one.file().ino(), staging.context().nowSeconds());
                 ended.add(new Ended(one.file().ino(), one.line(), new RecallResult.Staged()));
             } else {
@@ -226,7 +241,7 @@ public final class RequestedRecalls {
         return isLow((int) user.uid) && waiting.isEmpty((int) user.uid) || waiting.wantsMore();
     }
 
-    /** Returns false if the pass is over. */
+    /** Reads the next window of a user's requests. Returns false if the user's pass has ended. */
     private boolean readWindow(VolumeIndexes indexes, User user) throws FsException {
         int window = Math.clamp(ALL_ENTRIES / users.size(), MIN_WINDOW, MAX_WINDOW);
         List<Marked> entries = indexes.marked(user.cursor, window).stream()
@@ -276,7 +291,9 @@ public final class RequestedRecalls {
         lines.add(uid);
     }
 
-    /** Ends the requests of the files that are online or were given up. The others stay for a later pass. */
+    /**
+     * Ends the requests of the files that are online or have failed for good. The other requests stay for a later pass.
+     */
     private void settle(VolumeIndexes indexes) throws FsException {
         List<Ended> results = new ArrayList<>();
         for (Ended next = ended.poll(); next != null; next = ended.poll()) {

@@ -18,12 +18,12 @@ import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
 
 /**
- * A trick: neighbours in a pack are read with one request and staged with one call, which is some thirty times as fast
- * as a {@link StageJob} for each ({@code bench/recall.sh}). It reports nothing and orders no restore: a file that it
- * leaves offline is for a job, which says what is wrong. All threads.
+ * Stages small files that are neighbours in a pack with one request to the store and one call to the mount. This
+ * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/recall.sh}). It reports
+ * no errors and orders no restores: a file that stays offline gets a job, which reports the reason. Thread-safe.
  */
 public final class SmallStaging {
-    /** Of one call to the mount. */
+    /** The maximum number of files in one call to the mount. */
     private static final int CALL_FILES = 256;
 
     private static final int CALL_BYTES = 2 << 20;
@@ -35,9 +35,9 @@ public final class SmallStaging {
     }
 
     /**
-     * Divides files into pieces of work, in the order of the store.
+     * A division of files into pieces of work, in the order of the store.
      *
-     * @param batches each is one request to the best store that has its files
+     * @param batches the groups of files that can each be read with one request from the best store that has them
      * @param singles the files that are in no batch
      */
     record Plan(List<List<OfflineFile>> batches, List<OfflineFile> singles) {}
@@ -67,9 +67,9 @@ public final class SmallStaging {
     }
 
     /**
-     * Stages a batch of a plan, in the order of the list.
+     * Reads and stages one batch of a plan, in the order of the list.
      *
-     * @return the files that it has left offline
+     * @return the files that are still offline
      */
     List<OfflineFile> stage(List<OfflineFile> batch) throws FsException {
         if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
@@ -88,14 +88,17 @@ public final class SmallStaging {
         return stage(batch, read);
     }
 
-    /** As the other, with contents that the caller has read, by inode number. */
+    /**
+     * Stages a batch from contents that the caller has already read, by inode number. Returns the files that are still
+     * offline.
+     */
     public List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
         Set<Long> done = new HashSet<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
         for (OfflineFile file : batch) {
             SmallObjects.Contents contents = read.get(file.ino());
-            // zeros are to become a hole
+            // A file of only zeros is left to its job, which makes it a hole.
             if (contents != null && !StoredObject.isZero(MemorySegment.ofArray(contents.bytes()))) {
                 call.add(new StagedFile(
                         file.ino(), contents.place().name().version(), MemorySegment.ofArray(contents.bytes())));

@@ -26,16 +26,17 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * Finds the copies that hold the contents of the offline blocks of a file. They are always found by the digest in one
- * of the file's own records: number and version alone come again with other contents. A store has
+ * Finds the copies that hold the contents of a file's offline blocks. A copy is always identified by the digest in one
+ * of the file's own records, because the same inode number and data version can recur with other contents. In each
+ * store it uses:
  *
  * <ol>
- *   <li>the object of its record, if that is of the version at which the blocks were released;
- *   <li>else the object with the digest of such a record of another store, where objects are named by digests;
- *   <li>else the object of its record, if the file {@linkplain OfflineContents#grewSince has only grown}.
+ *   <li>the object in that store's record, if it has the data version at which the blocks were released;
+ *   <li>else the object with the digest from such a record of another store, if this store names objects by digest;
+ *   <li>else the object in that store's record, if the file {@linkplain OfflineContents#grewSince has only grown}.
  * </ol>
  *
- * <p>A copy that turns out damaged is noted, also if another store has a sound one. All threads.
+ * <p>A copy that turns out to be damaged is noted, even if another store has a sound one. Thread-safe.
  */
 public final class Sources {
     private final Volume volume;
@@ -43,8 +44,10 @@ public final class Sources {
     private final boolean acceptsOlder;
 
     /**
-     * @param acceptsOlder an administrator vouches that offline blocks without a record are those of an object with
-     *     their number and version, or else of the last version that was archived
+     * Creates the finder.
+     *
+     * @param acceptsOlder whether an administrator vouches that offline blocks without a record have the contents of an
+     *     object with their inode number and data version, or else of the last archived version
      */
     Sources(ArchiveContext context, boolean acceptsOlder) {
         this.volume = context.volume();
@@ -52,7 +55,7 @@ public final class Sources {
         this.acceptsOlder = acceptsOlder;
     }
 
-    /** Returns which contents the offline blocks of a file have. */
+    /** Returns which version of the contents the offline blocks of a file had when they were released. */
     public OfflineContents released(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
         OfflineContents released = OfflineContents.of(ino, file, state, stores.all());
         OfflineContents archived = acceptsOlder ? OfflineContents.lastArchived(ino, file, state, stores.all()) : null;
@@ -67,16 +70,20 @@ public final class Sources {
         return archived;
     }
 
-    /** Opens some contents of a file. It fails as the reads of a {@link CopyReader} do. */
+    /**
+     * Opens a reader for the given contents of a file, from any store. It fails in the same ways as a read of a
+     * {@link CopyReader}.
+     */
     CopyReader open(long ino, VolumeFile file, OfflineContents contents, CopyAccess access)
             throws IOException, FsException {
         return open(ino, file, contents, access, stores.all());
     }
 
     /**
-     * Opens some contents in order to copy them into a store. Stores that are down are not waited for.
+     * Opens a reader for the given contents from all stores except {@code not}, in order to copy them into that store.
+     * It does not wait for stores that are down.
      *
-     * @throws UnloadedException if the file has to be staged for that
+     * @throws UnloadedException if the copy is on tape, so that the file has to be staged first
      */
     public CopyReader openElsewhere(long ino, VolumeFile file, OfflineContents contents, ArchiveStore not)
             throws IOException, FsException {
@@ -145,17 +152,18 @@ public final class Sources {
     private DamagedObjectException noCopy(long ino, VolumeFile file, Set<String> reasons) throws FsException {
         for (KnownStore store : stores.settings().stores()) {
             if (!store.state().isUsable() && hasRecord(ino, file, store.id())) {
-                return new DamagedObjectException("no store in use has it; a copy is in the store " + store.shown()
-                        + ", which is " + store.state().word() + "; 'scoutfs archive store add' takes a store back");
+                return new DamagedObjectException(
+                        "no store in use has it; a copy is in the store " + store.shown() + ", which is "
+                                + store.state().word() + "; to use that store again, run 'scoutfs archive store add'");
             }
         }
         return new DamagedObjectException(reasons.isEmpty() ? "no store has a sound copy" : String.join("; ", reasons));
     }
 
     /**
-     * Returns where one store has some contents of a file.
+     * Returns the location of the given contents of a file in one store.
      *
-     * @throws DamagedObjectException if no record says
+     * @throws DamagedObjectException if no record leads to them
      */
     public CopyLocation find(long ino, VolumeFile file, OfflineContents contents, ArchiveStore store)
             throws IOException, FsException {
@@ -185,9 +193,10 @@ public final class Sources {
         throw new DamagedObjectException(
                 record == null
                         ? "it has no record of this store"
-                        : "its record is of version " + Long.toUnsignedString(record.version()) + ", it is at "
+                        : "its copy has data version " + Long.toUnsignedString(record.version())
+                                + ", but its offline contents have data version "
                                 + Long.toUnsignedString(contents.version())
                                 + ": something else released it. If nothing but the agent releases files, 'scoutfs"
-                                + " archive stage --accept-older' stages it");
+                                + " archive stage --accept-older' stages the older copy");
     }
 }

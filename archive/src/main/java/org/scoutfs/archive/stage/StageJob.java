@@ -26,33 +26,39 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Stages one file, part by part, each verified before it is written. One thread at a time; {@link #want} by any.
+ * Stages one file part by part, and verifies each part before it is written. Not thread-safe, except for {@link #want}.
  *
- * <p>It works in slices, so that a few large files do not keep all threads from the small ones.
+ * <p>The job works in slices, so that a few large files cannot occupy all threads while small files wait.
  */
 final class StageJob {
-    /** No program waits: all of the file is staged, or nothing if it does not fit. */
+    /** The offset to pass if no program waits. The job then stages the whole file, or nothing if it does not fit. */
     static final long WHOLE = -1;
 
     private static final int BLOCK = 4096;
     private static final long PART = ArchiveStore.PART_BYTES;
     private static final int MIN_SLICE_PARTS = 32;
     private static final int MAX_SLICE_PARTS = 1024;
-    /** No parts are in flight between two slices. So slices grow until they take about this time. */
+    /**
+     * The target duration of a slice. Slices grow until they take about this long, because no parts are in flight
+     * between two slices.
+     */
     private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Of a file that would take more than half of the free space, a recall brings so many parts. */
+    /** The number of parts that one recall stages of a file that would take more than half of the free space. */
     private static final int READ_AHEAD_PARTS = 4;
 
     private static final int ROUNDS_MAX = 3;
-    /** At one part of a file whose version keeps rising. */
+    /** The maximum number of attempts to write one part of a file whose data version keeps rising. */
     private static final int MAX_ATTEMPTS = 100;
 
     private static final long END_OF_ANY_FILE = Long.MAX_VALUE & -BLOCK;
 
     /** How a slice ended. */
     enum Outcome {
-        /** Nothing is offline that the archive has, or that is waited for and has room. */
+        /**
+         * The job is done: everything that the archive has is online or, if the file does not fit, everything that a
+         * program waits for and that has room.
+         */
         DONE,
         /** There is more to do. */
         AGAIN,
@@ -74,27 +80,34 @@ final class StageJob {
     private volatile boolean wanted;
     private long sliceParts = MIN_SLICE_PARTS;
     private @Nullable StagePlan plan;
-    /** The version that the offline blocks are of. */
+    /** The data version that the offline blocks had when {@code plan} was made. */
     private long plannedVersion;
-    /** The file as it was seen last; set by each slice. */
+    /** The file's state when it was last read. Each slice sets it. */
     @SuppressWarnings("NullAway.Init")
     private VolumeFile.State current;
 
-    /** Of the parts of the object that are no holes. */
+    /** The size of the copy without its holes. */
     private long storedBytes;
 
     private long neededBytes;
 
-    /** Of a requested file that does not fit and that a program waits for, the parts that are still to come. */
+    /**
+     * The number of parts still to stage in the window; -1 without a window. A window is used for a requested file that
+     * does not fit, and that a program waits for.
+     */
     private long windowParts = -1;
 
-    /** In a window, the part after the last one that was staged. */
+    /** The number of the part that follows the last staged part of the window. */
     private long windowEnd;
 
     private int rounds;
     private @Nullable String damage;
 
-    /** @param wantedByte what a program waits for, or {@link #WHOLE} */
+    /**
+     * Creates the job for one file.
+     *
+     * @param wantedByte the offset that a program waits for, or {@link #WHOLE}
+     */
     StageJob(Staging staging, long ino, long wantedByte) {
         this.volume = staging.volume;
         this.sources = staging.sources();
@@ -113,7 +126,7 @@ final class StageJob {
         return ino;
     }
 
-    /** Whether a program waits for the file. */
+    /** Whether the job was started for a program that waits on this host. */
     boolean isRecall() {
         return recall;
     }
@@ -123,40 +136,40 @@ final class StageJob {
         return recall || windowParts >= 0;
     }
 
-    /** A program waits for this place. */
+    /** Notes that a program waits for this offset, so that it is staged next. */
     void want(long offset) {
         wantedByte = offset;
         wanted = true;
     }
 
-    /** Whether a program waits for the file, also one that has come after the job began. */
+    /** Whether a program waits for the file, including one that began to wait after the job had started. */
     boolean isWanted() {
         return wanted || isAwaited();
     }
 
-    /** Whether it has found offline contents, and so has read a store. */
+    /** Whether the job has found offline contents, and so has read from a store. */
     boolean hasRead() {
         return storedBytes > 0;
     }
 
-    /** How much room the rest of the file took when the last slice began. */
+    /** Returns how much room the rest of the file needed when the last slice began. */
     long neededBytes() {
         return neededBytes;
     }
 
-    /** Why some of it cannot be staged; null if all can. */
+    /** Returns why a part of the file cannot be staged; null if no damage was found. */
     @Nullable
     String damage() {
         return damage;
     }
 
     /**
-     * Does some of the work.
+     * Stages the next slice of the file.
      *
-     * @throws DamagedObjectException if the archive has nothing of it
+     * @throws DamagedObjectException if the archive has no usable copy of the file
      * @throws IOException if the store does not answer
-     * @throws FsException if the volume does not take it; ESTALE if the file has no name any more, or has changed, and
-     *     then it is to be looked at again
+     * @throws FsException if the volume refuses the contents; ESTALE if the file has no name any more, or has changed
+     *     and must be checked again
      */
     Outcome slice() throws IOException, FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
@@ -166,7 +179,7 @@ final class StageJob {
             }
             current = state;
             if (state.size() <= PART) {
-                // To open a small copy is to read it.
+                // Check the room first, because opening a small copy already reads it.
                 checkRoom(file, state.offline() * BLOCK);
             }
             OfflineContents released = sources.released(ino, file, state);
@@ -178,8 +191,9 @@ final class StageJob {
     }
 
     /**
-     * A requested file comes whole or not at all. But if a program on some host waits for it, as much comes as half of
-     * the room takes: each window costs the load of a medium.
+     * Checks that there is room for a requested file, which is staged whole or not at all. But if a program on some
+     * host waits for it, a window of half the available room is staged. The window is so large because each one costs
+     * the load of a medium.
      */
     private void checkRoom(VolumeFile file, long needed) throws FsException {
         neededBytes = needed;
@@ -216,7 +230,7 @@ final class StageJob {
             if (wantedByte < 0) {
                 return Outcome.DONE;
             }
-            // So the agent that releases learns how far programs have read.
+            // The demand also makes the agent that releases learn how far programs have read.
             space.demand(READ_AHEAD_PARTS * PART, Claim.AHEAD);
         }
         long limit = inWindow ? Math.min(windowParts, sliceParts) : partial ? READ_AHEAD_PARTS : sliceParts;
@@ -235,7 +249,8 @@ final class StageJob {
                 return Outcome.STOPPED;
             }
             long bytes = source.nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
-            // A file that has begun may go beyond the high watermark. Many small ones begin at the same time.
+            // A file that has begun may exceed the high watermark. A small one is checked at its first part, because
+            // many begin at the same time.
             boolean isFirst = begins && i == 0;
             Claim claim = isAwaited() ? Claim.AWAITED : isFirst && needed <= 2 * PART ? Claim.REQUEST : Claim.AHEAD;
             if (bytes > 0 && !space.take(bytes, claim)) {
@@ -245,7 +260,7 @@ final class StageJob {
                 }
                 throw full;
             }
-            // The part that a program waits for first has the link to itself.
+            // Nothing is fetched ahead of the first awaited part, so that it has the link to itself.
             long ahead = isFirst && offset >= 0 ? 0 : Math.min(next.end() - next.first(), limit - i) - 1;
             source.expect(next.first() + 1 + (ahead == 0 ? 0 : Math.clamp(space.available(claim) / PART, 0, ahead)));
             StagePlan.Parts done = stage(file, source, next, buffer);
@@ -270,14 +285,17 @@ final class StageJob {
         if (now.offline() > 0
                 && !file.offline(0, now.size()).isEmpty()
                 && sources.released(ino, file, now).version() == released.version()) {
-            // What a program has read may have been released behind it.
+            // Blocks are offline again. If the file does not fit, they may have been released behind its reader.
             return partial ? Outcome.DONE : onceMore(now);
         }
         log.count(AgentCount.FILES_STAGED, 1);
         return Outcome.DONE;
     }
 
-    /** A window begins where a program waits, and does not wrap around to parts that were read and released. */
+    /**
+     * Whether the next parts belong to the window. A window begins where a program waits, and does not wrap around to
+     * parts that were already read and released.
+     */
     private boolean isInWindow(StagePlan.Parts next, long wanted, boolean first, long archivedBytes) {
         if (wanted >= 0 && (next.first() == wanted / PART || wanted >= archivedBytes)) {
             return true;
@@ -285,7 +303,10 @@ final class StageJob {
         return (!first || wanted < 0) && next.first() >= windowEnd;
     }
 
-    /** Blocks that were allocated beyond the end held nothing. A release that was cut short leaves them offline. */
+    /**
+     * Turns the offline blocks beyond the end of the copy into a hole or zeros. They were allocated but held no data,
+     * and an interrupted release leaves them offline.
+     */
     private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException, IOException {
         if (punch(file, from, END_OF_ANY_FILE) || from >= current.size()) {
             return;
@@ -298,7 +319,7 @@ final class StageJob {
         }
     }
 
-    /** It was released while it was staged. */
+    /** Starts over, because the file was released while it was being staged. Fails after {@link #ROUNDS_MAX} rounds. */
     private Outcome onceMore(VolumeFile.State state) throws FsException {
         plan = null;
         if (++rounds < ROUNDS_MAX) {
@@ -306,11 +327,16 @@ final class StageJob {
         }
         throw new FsException(
                 Errno.EAGAIN,
-                Counted.of(state.offline(), "block is", "blocks are") + " offline although all was staged " + rounds
+                Counted.of(state.offline(), "block is", "blocks are")
+                        + " still offline although the whole file was staged " + rounds
                         + " times: something else releases it");
     }
 
-    /** The first part of some, or all those that begin them and are one hole in the archive. @return which ones */
+    /**
+     * Stages the first of the given parts or, if they begin with a hole in the copy, that whole hole.
+     *
+     * @return the parts that were staged
+     */
     private StagePlan.Parts stage(VolumeFile file, CopyReader source, StagePlan.Parts parts, MemorySegment buffer)
             throws IOException, FsException {
         long first = parts.first();
@@ -325,12 +351,12 @@ final class StageJob {
     }
 
     /**
-     * Offline blocks that held nothing but zeros, as those that fallocate gave ahead, become a hole. Not possible for
-     * files that are executed or protected from change, and where blocks were half staged.
+     * Turns offline blocks that held only zeros, such as those from fallocate, into a hole. Returns false if the volume
+     * refuses: for files that are being executed or are protected from change, and where blocks were half staged.
      */
     private boolean punch(VolumeFile file, long from, long to) throws FsException, IOException {
         try {
-            // the file may end within its last block
+            // Round up, because the file may end within its last block.
             forEachOffline(
                     file,
                     from,
@@ -346,7 +372,9 @@ final class StageJob {
         }
     }
 
-    /** One damaged part does not keep the others from being staged. */
+    /**
+     * Stages one part. A damaged part fails only the programs that wait for it, and the other parts are still staged.
+     */
     private void stagePart(VolumeFile file, CopyReader source, StagePlan.Parts part, MemorySegment buffer)
             throws IOException, FsException {
         long offset = part.first() * PART;
@@ -366,13 +394,13 @@ final class StageJob {
         if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }
-        // if the file has grown since, what follows in this block is zero
+        // Pad the last block with zeros, in case the file has grown since it was copied.
         long whole = VolumeFile.wholeBlocks(contents.byteSize());
         buffer.asSlice(contents.byteSize(), whole - contents.byteSize()).fill((byte) 0);
         stageOffline(file, offset, buffer.asSlice(0, whole));
     }
 
-    /** Only what is offline: staging would give blocks to holes. */
+    /** Writes the bytes into the offline blocks only, because staging a hole would allocate blocks for it. */
     private void stageOffline(VolumeFile file, long offset, MemorySegment bytes) throws FsException, IOException {
         forEachOffline(file, offset, offset + bytes.byteSize(), range -> {
             long count = Math.min(range.to(), current.size()) - range.from();
@@ -383,15 +411,16 @@ final class StageJob {
         });
     }
 
-    /** Brings offline blocks online, at the version of {@link #current}. */
+    /** Brings a range of offline blocks online, at the data version of {@link #current}. */
     @FunctionalInterface
     private interface Fill {
         void fill(VolumeFile.Range offline) throws FsException;
     }
 
     /**
-     * Goes on if the file changes in blocks that are online, as it does with each store through a mapping. The ranges
-     * are read after the version: so no block is overwritten that another thread has staged and a program has changed.
+     * Calls {@code fill} for each offline range, and retries if the file changes in its online blocks, as it does with
+     * each write through a mapping. The ranges are read after the data version, so no block is overwritten that another
+     * thread has staged and a program has then changed.
      */
     private void forEachOffline(VolumeFile file, long from, long to, Fill fill) throws FsException, IOException {
         for (int attempt = 1; ; attempt++) {
@@ -401,7 +430,7 @@ final class StageJob {
                 }
                 return;
             } catch (FsException e) {
-                // the mount compares the range with the size first: a file that has shrunk gives EINVAL
+                // A file that has shrunk gives EINVAL, because the mount compares the range with the size first.
                 boolean changed = e.errno() == Errno.ESTALE
                         || e.errno() == Errno.EINVAL && file.state().version() != current.version();
                 if (!changed || attempt == MAX_ATTEMPTS) {

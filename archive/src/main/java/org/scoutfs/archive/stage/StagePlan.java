@@ -6,16 +6,16 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.volume.VolumeFile;
 
 /**
- * In which order the parts of one file are staged: from the one that is waited for to the end, then those before it;
- * and whenever somebody waits for another one, from there on. Holds ranges of parts, since a file may have more of them
- * than anything can count one by one. Not thread-safe.
+ * The order in which the parts of one file are staged: from the part that a program waits for to the end, and then the
+ * parts before it. When a program waits for another part, staging continues from there. The plan holds ranges of parts,
+ * because a file may have too many parts to list. Not thread-safe.
  */
 final class StagePlan {
-    /** Parts from {@code first} up to {@code end}, which is not among them. */
+    /** A range of part numbers, from {@code first} inclusive to {@code end} exclusive. */
     record Parts(long first, long end) {}
 
     private final long partBytes;
-    /** Ends by beginnings; they neither overlap nor touch. */
+    /** The ranges of parts that are left, as a map from first part to end. The ranges neither overlap nor touch. */
     private final TreeMap<Long, Long> left = new TreeMap<>();
 
     private long next;
@@ -24,7 +24,7 @@ final class StagePlan {
         this.partBytes = partBytes;
     }
 
-    /** Adds the parts that some bytes touch. Bytes come in ascending order. */
+    /** Adds the parts that a byte range touches. Ranges must be added in ascending order. */
     void add(VolumeFile.Range bytes) {
         long first = bytes.from() / partBytes;
         long end = (bytes.to() - 1) / partBytes + 1;
@@ -38,9 +38,9 @@ final class StagePlan {
     }
 
     /**
-     * The next parts, all that follow one another; null if all were {@link #done}.
+     * Returns the next range of consecutive parts to stage; null if all are {@link #done}.
      *
-     * @param wantedByte offset that somebody waits for; -1 if nobody does
+     * @param wantedByte the offset that a program waits for; -1 if none does
      */
     @Nullable
     Parts next(long wantedByte) {
@@ -63,11 +63,14 @@ final class StagePlan {
         return after == null ? null : new Parts(after.getKey(), after.getValue());
     }
 
-    /** These are back, or cannot be; a part of what {@link #next} gave. */
+    /**
+     * Removes parts from the plan that are staged or cannot be staged. They must lie within a range that {@link #next}
+     * has returned.
+     */
     void done(Parts parts) {
         Map.Entry<Long, Long> around = left.floorEntry(parts.first());
         if (around == null || around.getValue() < parts.end()) {
-            throw new IllegalArgumentException(parts + " are not to be done");
+            throw new IllegalArgumentException(parts + " are not among the parts that are left to stage");
         }
         left.remove(around.getKey());
         if (around.getKey() < parts.first()) {

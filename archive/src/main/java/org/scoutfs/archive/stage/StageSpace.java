@@ -16,12 +16,13 @@ import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.host.HostClock;
 
 /**
- * The space of the data device that staging may take. Requests stop at the high watermark. Programs may have all but
- * {@link Volume.Space#reserveBytes}, which is left to writers; if those wait for space, they leave a reserve to recalls
- * instead. The volume reports free space as of its last commit, so what was staged since is subtracted. All threads.
+ * Tracks how much space of the data device staging may use. Requests stop at the high watermark. Recalls may use all
+ * but {@link Volume.Space#reserveBytes}, which is left to writers; if writers wait for space, they leave a reserve to
+ * recalls instead. The volume reports free space as of its last commit, so this class subtracts what was staged since.
+ * Thread-safe.
  */
 final class StageSpace {
-    /** Mounts commit every ten seconds. */
+    /** The time after which staged bytes are assumed to be committed. Mounts commit every ten seconds. */
     private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,13 +35,16 @@ final class StageSpace {
     private final Pressure pressure;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** What was taken and may not be committed, a sum for each second, the oldest first. */
+    /** The bytes that were staged and may not be committed yet: one sum for each second, the oldest first. */
     private final Deque<Taken> recent = new ArrayDeque<>();
 
     private Volume.@Nullable Space space;
     private long polledNanos;
 
-    /** Free when nothing was recent, less all that was taken since: it counts nothing twice, but misses releases. */
+    /**
+     * The free bytes at the last time that {@code recent} was empty, minus all bytes taken since. This estimate counts
+     * nothing twice, but misses releases.
+     */
     private long counted;
 
     private record Taken(long nanos, long bytes) {}
@@ -55,19 +59,19 @@ final class StageSpace {
     enum Claim {
         /** A program waits for exactly these bytes. */
         AWAITED,
-        /** A program is expected to read them. */
+        /** A program is expected to read these bytes soon. */
         AHEAD,
         REQUEST
     }
 
-    /** Whether staging may take so many bytes. */
+    /** Whether there is room to stage this number of bytes. */
     boolean has(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
             if (available(claim, bytes, false) >= bytes || available(claim, bytes, true) >= bytes) {
                 return true;
             }
-            // What was released since the first of the recent stages shows only when those are committed.
+            // A commit may show more room: space released since the first recent stage shows only after one.
             Volume.Space known = Objects.requireNonNull(space);
             if (recent.isEmpty()
                     || !pressure.expectsRoom()
@@ -82,7 +86,7 @@ final class StageSpace {
         }
     }
 
-    /** Returns how many bytes staging may take. */
+    /** Returns how many bytes may be staged now. */
     long available(Claim claim) throws FsException {
         lock.lock();
         try {
@@ -92,14 +96,17 @@ final class StageSpace {
         }
     }
 
-    /** Whether there is room for contents that were not asked for: many times, beyond twice the reserve. */
+    /**
+     * Whether there is ample room for contents that nobody has asked for: many times their size, beyond twice the
+     * reserve.
+     */
     boolean isAmple(long bytes) throws FsException {
         return has(AMPLE_FACTOR * bytes + volume.space().reserveBytes(), Claim.AHEAD);
     }
 
     /**
-     * Returns for how many of some bytes there is {@linkplain #isAmple ample} room. A program is expected to read them,
-     * and would get its files one by one. So room is demanded if little is left.
+     * Returns how many of the given bytes have {@linkplain #isAmple ample} room for read-ahead. If only few have, it
+     * demands room, because the program would otherwise get its files one by one.
      */
     long fitAhead(long bytes) throws FsException {
         long fits = bytes;
@@ -112,7 +119,7 @@ final class StageSpace {
         return fits;
     }
 
-    /** Counts bytes that are about to be staged. Returns false if they are too many. */
+    /** Reserves room for bytes that are about to be staged. Returns false if there is not enough. */
     boolean take(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
@@ -149,7 +156,10 @@ final class StageSpace {
         return Math.clamp(counted, known.freeBytes() - uncommitted, known.freeBytes()) - leftFree(known, claim, bytes);
     }
 
-    /** A requested file that could never stay below the high watermark is staged as without one. */
+    /**
+     * Returns how many bytes a claim must leave free. The high watermark does not apply to a requested file that could
+     * never fit below it.
+     */
     private long leftFree(Volume.Space known, Claim claim, long bytes) {
         long total = known.totalBytes();
         long belowHigh = (long) (total / 100.0 * pressure.requestPercent());
@@ -161,7 +171,7 @@ final class StageSpace {
         };
     }
 
-    /** Asks the agent that releases for room, unless the device could never have so much. */
+    /** Asks the agent that releases to make room, unless the bytes could never fit on the data device. */
     void demand(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
@@ -174,13 +184,14 @@ final class StageSpace {
         }
     }
 
-    /** Demands room for contents that do not fit, and returns their failure. */
+    /** Demands room for contents that do not fit, and returns the ENOSPC exception for them. */
     FsException full(long bytes, Claim claim) throws FsException {
         demand(bytes, claim);
         Volume.Space now = volume.space();
         return new FsException(
                 Errno.ENOSPC,
-                "staging needs %s; the data device has %s free, less what was just staged, and %s are left to writers: release other files"
+                ("staging needs %s; the data device has %s free, minus what was just staged,"
+                                + " and %s must be left to writers: release other files")
                         .formatted(
                                 ByteSizes.humanSpaced(bytes),
                                 ByteSizes.humanSpaced(now.freeBytes()),

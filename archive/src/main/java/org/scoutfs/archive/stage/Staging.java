@@ -20,7 +20,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
-/** What all staging of one process on one mount shares. All threads. */
+/** The objects that all staging work of one process on one mount shares. Thread-safe. */
 public final class Staging {
     private static final int MAX_CHANGES = 3;
     private static final IndexMark OWN_REQUEST = new IndexMark(IndexMark.Kind.STAGE, 0, LoadRequests.NO_PROGRAM);
@@ -43,7 +43,11 @@ public final class Staging {
         this(context, false);
     }
 
-    /** @param acceptsOlder as for {@link Sources} */
+    /**
+     * Creates the shared objects.
+     *
+     * @param acceptsOlder whether the copy of an older data version may be staged; see {@link Sources}
+     */
     public Staging(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.context = context;
         this.volume = context.volume();
@@ -59,7 +63,10 @@ public final class Staging {
         this.small = new SmallStaging(this);
     }
 
-    /** Makes the same for a thread that has a medium in a drive. */
+    /**
+     * Creates a view of {@code others} that opens copies in another way, such as for a thread that has a medium in a
+     * drive.
+     */
     public Staging(Staging others, CopyAccess access) {
         this(others, others.context, access);
     }
@@ -79,7 +86,7 @@ public final class Staging {
         this.small = new SmallStaging(this);
     }
 
-    /** Returns the same for work that stops at another time. */
+    /** Returns a view of this object with another stop condition. */
     public Staging until(BooleanSupplier otherStop) {
         return new Staging(this, context.until(otherStop), access);
     }
@@ -108,12 +115,12 @@ public final class Staging {
         return files;
     }
 
-    /** As {@link Volume#indexes}. */
+    /** Returns the volume's indexes; null if it has none. See {@link Volume#indexes}. */
     public @Nullable VolumeIndexes indexes() throws FsException {
         return files.indexes();
     }
 
-    /** Returns the room that staging has now, for a lane that chooses among many files. */
+    /** Returns a snapshot of the room for staging, for a lane that chooses among many files. */
     public RecallLane.Room room() throws FsException {
         Volume.Space device = volume.space();
         long forRequests = space.available(StageSpace.Claim.REQUEST);
@@ -148,25 +155,26 @@ public final class Staging {
     }
 
     /**
-     * Has the agent with the drives stage a file.
+     * Sets a stage request, so that the agent with the drives stages the file.
      *
-     * @throws DamagedObjectException if it has given up the last such request
+     * @throws DamagedObjectException if the last such request has failed for good
      */
     public void requestLoad(long ino) throws IOException, FsException {
         loadRequests.request(indexes(), ino, OWN_REQUEST, -1);
     }
 
-    /** As {@link #requestLoad}, but a request that was given up is repeated only once a day. */
+    /** Sets a stage request like {@link #requestLoad}, but repeats a failed request only once a day. */
     public void requestLoadDaily(long ino) throws IOException, FsException {
         loadRequests.requestDaily(indexes(), ino, OWN_REQUEST);
     }
 
     /**
-     * Stages a whole file on the calling thread. One that has to be loaded is requested, and is cold until it has come.
+     * Stages a whole file on the calling thread. A file on tape is requested instead, and fails as cold until it has
+     * been staged.
      *
-     * @throws org.scoutfs.archive.storage.ObjectException if the archive does not have all of it, or not now
-     * @throws FsException if the volume does not take it; ENOSPC if it does not fit; ESTALE if it is gone or changes
-     *     all the time
+     * @throws org.scoutfs.archive.storage.ObjectException if the archive cannot supply the whole file, now or at all
+     * @throws FsException if the volume refuses the contents; ENOSPC if the file does not fit; ESTALE if it is gone or
+     *     keeps changing
      */
     public void stageNow(long ino) throws IOException, FsException {
         try {
@@ -177,7 +185,7 @@ public final class Staging {
         }
     }
 
-    /** As {@link #stageNow}, but it requests nothing, and does not wait for a store that is down. */
+    /** Stages a file like {@link #stageNow}, but sets no stage request, and does not wait for a store that is down. */
     public void stageInBackground(long ino) throws IOException, FsException {
         new Staging(this, CopyAccess.BACKGROUND).stage(ino);
     }

@@ -6,12 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** A queue in which users take turns. The caller guards it. */
+/** A queue in which users take turns. Not thread-safe: the caller must hold a lock. */
 final class Turns<T> {
-    /** The user whose turn it is comes first. */
+    /** The items of each user. The user whose turn it is comes first. */
     private final SequencedMap<Integer, Deque<T>> users = new LinkedHashMap<>();
 
-    /** @param first whether it goes before the other items of the user */
+    /**
+     * Adds an item of a user.
+     *
+     * @param first whether the item goes before the user's other items
+     */
     void add(int uid, T item, boolean first) {
         Deque<T> items = users.computeIfAbsent(uid, _ -> new ArrayDeque<>());
         if (first) {
@@ -25,7 +29,7 @@ final class Turns<T> {
         return users.isEmpty();
     }
 
-    /** Returns what {@link #next} will take. */
+    /** Returns the item that {@link #next} would take, without removing it. */
     T peek() {
         return users.firstEntry().getValue().element();
     }

@@ -42,16 +42,17 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.host.Host;
 
 /**
- * What a store still lacks of its volume: files that have changed since the agent was there, and those that it could
- * not archive. Of more than {@link #MAX_SAMPLES} of either kind only so many are opened, and the rest is taken to be
- * like them.
+ * The files that a store still lacks: those that have changed since the agent's last pass, and those that the agent
+ * could not archive. At most {@link #MAX_SAMPLES} files of each kind are opened, and the totals are extrapolated from
+ * them.
  *
- * @param files at most {@link #MOST} and those that could not be archived
- * @param bytes in them
- * @param onlineBytes what they take on the data device; {@link #NOT_WANTED} for a store that gets no more copies
- * @param oldestSeconds Unix time of the oldest change; of permissions too, since copies have older times of
- *     modification. 0 if there is no file
- * @param more the count has ended before the last changed file
+ * @param files the number of files: at most {@link #MOST} changed ones, plus those that could not be archived
+ * @param bytes their total size
+ * @param onlineBytes the space that they take on the data device; {@link #NOT_WANTED} for a store that gets no more
+ *     copies
+ * @param oldestSeconds the Unix time of the oldest change, or 0 if there is no file. It is a ctime, because a copied
+ *     file may have an older modification time
+ * @param more whether counting stopped before the last changed file
  */
 public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more) {
     public static final long NOT_WANTED = -1;
@@ -60,21 +61,21 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
     static final int MOST = 100_000;
     private static final int BATCH = 1000;
 
-    /** Of which all files were counted, and are online. */
+    /** Creates a backlog whose files were all counted, and are all online. */
     public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
         this(fsid, files, bytes, bytes, oldestSeconds, false);
     }
 
-    /** What stands before {@link #files} in a sentence. */
+    /** Returns the words to print before {@link #files}: "at least " if the count is incomplete, else nothing. */
     public String atLeast() {
         return more ? "at least " : "";
     }
 
     /**
-     * Of a store.
+     * Opens a store, and returns its backlog.
      *
      * @param name a directory, or {@code s3://BUCKET/PREFIX}
-     * @param mountPoints of this host, by fsid
+     * @param mountPoints the mount points of this host, by fsid
      * @throws FsException if the volume of the store is not mounted here, or does not answer
      * @throws IOException if there is no store
      */
@@ -95,11 +96,14 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         }
     }
 
-    /** Of a store of a volume. No files and not {@link #more} only if nothing that was committed is missing. */
+    /**
+     * Returns the backlog of an open store. The result has no files and no {@link #more} only if the store lacks
+     * nothing that was committed.
+     */
     public static ArchiveBacklog of(Volume volume, ArchiveStore store) throws FsException, IOException {
         KnownStore known = ArchiveSettings.read(volume).store(store.id());
         if (known != null && known.state().isEnded()) {
-            // No file waits for such a store.
+            // No file waits for a store that gets no more copies.
             return new ArchiveBacklog(volume.fsid(), 0, 0, NOT_WANTED, 0, false);
         }
         long stable = volume.stableSeq();
@@ -114,7 +118,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                     ? new ArchiveBacklog(volume.fsid(), 0, 0, 0, 0, true)
                     : unlisted(volume, store, stable, Set.of());
         }
-        // Beside a few files, one that is written all the time may have most of the bytes.
+        // If only a few files are listed, an unlisted one that is written continuously may have most of the bytes.
         Set<Long> counted = new HashSet<>(inos);
         counted.addAll(position.again());
         ArchiveBacklog rest = unlisted(volume, store, stable, counted);
@@ -127,7 +131,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                 rest.more);
     }
 
-    /** Returns the files that a rule had kept out of the store, and that the present rules want there. */
+    /** Returns the files that a rule had excluded from the store, and that the current rules send there. */
     public static List<Long> dueByRule(Volume volume, ArchiveStore store) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         IndexMark due = Exclusion.mark(store.id(), true);
@@ -139,7 +143,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
             if (batch.isEmpty()) {
                 break;
             }
-            // The mark stays until the next review, also if the file has its copy.
+            // The mark stays until the next review, even if the file has got its copy.
             indexes.facts(batch.stream().map(Marked::ino).toList(), false, (_, _) -> {}).stream()
                     .map(FileStatus::seenByUser)
                     .filter(file -> file.hasContents() && file.current(store) == null)
@@ -149,7 +153,10 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         return inos;
     }
 
-    /** Whether the store lacks files by rules that have changed since, so that some of them may be due. */
+    /**
+     * Returns whether the rules have changed since they excluded files from the store, so that some of these files may
+     * now be due.
+     */
     private static boolean awaitsReview(Volume volume, ArchiveStore store) throws FsException {
         Set<Long> ended = ArchiveSettings.read(volume).ids(KnownStore.State::isEnded);
         RuleBook book = RuleBook.of(
@@ -195,12 +202,15 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         List<Long> inos = new ArrayList<>();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), BATCH);
         while (inos.size() < MOST && inos.addAll(index.nextInos())) {
-            // up to the end, or the limit
+            // The condition reads the index up to its end, or up to the limit.
         }
         return inos;
     }
 
-    /** What was committed and is not in the index yet, which ends before the oldest open transaction of any mount. */
+    /**
+     * Counts the committed changes that are not in the index yet. The index ends before the oldest open transaction of
+     * any mount.
+     */
     private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq, Set<Long> counted)
             throws FsException, IOException {
         Map<Long, InodeItem> found = new HashMap<>();
@@ -239,7 +249,10 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
     }
 
     private record Part(long files, long bytes, long onlineBytes, long oldest) {
-        /** The first one is always among those that are opened: nobody waits longer. */
+        /**
+         * Estimates the totals for a list of files from a sample. The first file is always sampled, because it has
+         * waited longest.
+         */
         static Part of(Volume volume, List<Long> inos) throws FsException {
             int step = Math.max(1, (inos.size() + MAX_SAMPLES - 1) / MAX_SAMPLES);
             long samples = 0;

@@ -20,14 +20,14 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * Whether an agent archives into a store, and what is in its way. Asked of the store alone, so it can be had while its
- * volume does not answer.
+ * Whether an agent archives into a store, and what problems it has. This is read from the store alone, so it is
+ * available even while the volume does not answer.
  *
- * @param fsid the volume that it belongs to
- * @param troubles what keeps its agents from their work, in their words
- * @param cold objects that are being restored from cold storage; null if there are none
- * @param verification null if none was ever scheduled
- * @param drives the status of the agent with the drives, or nothing if none runs; null if the store needs no drives
+ * @param fsid the volume that the store belongs to
+ * @param troubles the problems that keep the store's agents from their work, as the agents report them
+ * @param cold the objects that are being restored from cold storage; null if there are none
+ * @param verification the state of the scheduled verification; null if none was ever scheduled
+ * @param drives the status of the agent with the drives; empty if none runs, null if the store needs no drives
  */
 public record ArchiveProgress(
         long fsid,
@@ -38,8 +38,9 @@ public record ArchiveProgress(
         @Nullable Map<String, String> drives,
         Rates rates) {
     /**
-     * An agent reports at least every four minutes. One that has died would complain for ever; one that was to end may,
-     * until it is run again.
+     * The age up to which an agent's status counts; a running agent reports at least every four minutes. Without this
+     * limit, the problems of a dead agent would show forever. Those of a {@code --once} agent do show until it is run
+     * again.
      */
     static final long FRESH_SECONDS = 600;
 
@@ -65,10 +66,10 @@ public record ArchiveProgress(
     }
 
     /**
-     * Objects that programs wait for. Times are Unix times, 0 if not known.
+     * The cold objects that programs are waiting for. Times are Unix times, or 0 if unknown.
      *
-     * @param sinceSeconds when the first one was asked for
-     * @param aboutSeconds when the last one may be there
+     * @param sinceSeconds when the first object was requested
+     * @param aboutSeconds when the last object is expected to be available
      */
     public record Cold(long objects, long sinceSeconds, long aboutSeconds) {
         static @Nullable Cold of(List<Map<String, String>> reported, long nowSeconds) {
@@ -87,7 +88,7 @@ public record ArchiveProgress(
         }
     }
 
-    /** With one more trouble, which goes before one of the same kind. */
+    /** Returns a copy with one more trouble, which replaces any trouble of the same kind. */
     public ArchiveProgress with(ArchiveTrouble trouble, String text) {
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
@@ -95,18 +96,18 @@ public record ArchiveProgress(
         return new ArchiveProgress(fsid, agent, all, cold, verification, drives, rates);
     }
 
-    /** Who archives and releases. */
+    /** Whether an agent archives into the store. */
     public enum Agent {
-        /** Some agent has the store's lock. */
+        /** An agent holds the store's lock. */
         RUNNING,
-        /** The last one was to end by itself, and did. */
+        /** The last agent was run with {@code --once}, and has ended. */
         DONE,
-        /** None does, and one should. */
+        /** No agent is running, although one should be. */
         MISSING
     }
 
     /**
-     * Of a store.
+     * Opens a store, and returns its progress.
      *
      * @param name a directory, or {@code s3://BUCKET/PREFIX}
      * @throws IOException if there is no store, or it does not answer
@@ -115,7 +116,7 @@ public record ArchiveProgress(
         return of(name, new S3Options());
     }
 
-    /** As the other, with options for remote places. */
+    /** Opens a store with options for remote storage, and returns its progress. */
     public static ArchiveProgress of(String name, StorageOptions options) throws IOException {
         try (Host host = Host.system();
                 ArchiveStore store = Storages.openControl(name, options, host)) {
@@ -156,8 +157,8 @@ public record ArchiveProgress(
     }
 
     /**
-     * Returns the status of the agent that archives into a store; nothing if there is none. It goes by the statuses
-     * alone, so that of an agent that was killed counts for some minutes.
+     * Returns the status of the agent that archives into a store; empty if there is none. Only the statuses are read,
+     * so a killed agent still counts for some minutes.
      */
     public static Map<String, String> reportOfArchiver(ArchiveStore store, long nowSeconds) throws IOException {
         return reportOfArchiver(reports(store), nowSeconds);
@@ -171,7 +172,10 @@ public record ArchiveProgress(
                 .orElse(Map.of());
     }
 
-    /** An agent that cannot write into the store cannot tell either: so a full one is seen here as well. */
+    /**
+     * Collects the troubles of a store and its agents. Whether the store is full is checked here too, because an agent
+     * that cannot write to the store cannot report that.
+     */
     private static Map<ArchiveTrouble, String> troubles(
             ArchiveStore store, List<Map<String, String>> reported, long nowSeconds) throws IOException {
         Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
@@ -201,12 +205,12 @@ public record ArchiveProgress(
         return found;
     }
 
-    /** Whether the agent with this status may still run. */
+    /** Returns whether the agent with this status may still be running. */
     public static boolean mayRun(Map<String, String> reported, long nowSeconds) {
         return !"true".equals(reported.get("once")) && nowSeconds - seconds(reported) < FRESH_SECONDS;
     }
 
-    /** When an agent has told of itself; -1 if it does not say. */
+    /** Returns the Unix time at which an agent wrote its status; -1 if the status has no time. */
     public static long seconds(Map<String, String> reported) {
         return number(reported, "time");
     }
@@ -216,7 +220,7 @@ public record ArchiveProgress(
         return value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
     }
 
-    /** Whether the last agent that archived was run with {@code --once}. */
+    /** Returns whether the last agent that archived was run with {@code --once}. */
     private static boolean endsByItself(List<Map<String, String>> reported) {
         long last = -1;
         boolean once = false;

@@ -16,13 +16,13 @@ import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.format.VolumeLayout;
 
 /**
- * What a volume says of its data device, on any host and without a store.
+ * The usage of a volume's data device. It can be read on any host, and without a store.
  *
- * @param usedBytes by files
+ * @param usedBytes the space that files use
  * @param sums null until an agent has counted them, and on format version 1
  * @param offer null unless an agent with watermarks has run
- * @param waiting the mounts on which programs wait for space or did some seconds ago, by the first {@link #RID_DIGITS}
- *     digits of their random ids
+ * @param waiting the mounts on which programs are waiting for space, or were a few seconds ago; each is given by the
+ *     first {@link #RID_DIGITS} digits of its rid
  */
 public record DiskState(
         long fsid,
@@ -30,13 +30,17 @@ public record DiskState(
         @Nullable ContentSums sums,
         @Nullable SpaceOffer offer,
         SortedSet<String> waiting) {
-    /** The mark of an agent has only so many. */
+    /** The number of digits of a mount's rid that an agent's mark contains. */
     public static final int RID_DIGITS = 6;
 
     private static final Pattern DEMAND =
             Pattern.compile(Pattern.quote(SpaceDemand.PREFIX) + ".*\\.(\\p{XDigit}{" + RID_DIGITS + "})\\p{XDigit}*");
 
-    /** @throws FsException EPERM unless the caller is root */
+    /**
+     * Reads the state of a volume's data device.
+     *
+     * @throws FsException EPERM unless the caller is root
+     */
     public static DiskState of(Volume volume) throws FsException {
         Volume.Space space = volume.space();
         long used =

@@ -21,7 +21,7 @@ public final class Explainer implements Answerer {
     private final Predicate<ArchiveStore> isFailing;
     private final AgentDefaults own;
 
-    /** @param own the options of this agent, which count if the one that releases has noted none */
+    /** @param own the options of this agent, which are used if the agent that releases files has stored none */
     public Explainer(ArchiveContext context, Predicate<ArchiveStore> isFailing, AgentDefaults own) {
         this.context = context;
         this.isFailing = isFailing;
@@ -38,14 +38,14 @@ public final class Explainer implements Answerer {
         Volume volume = context.volume();
         FileStatuses statuses = new FileStatuses(context);
         if (statuses.book() == null) {
-            throw new Refusal(Errno.EOPNOTSUPP, "rules need format version 2: change-format-version");
+            throw new Refusal(Errno.EOPNOTSUPP, "rules need format version 2: see 'scoutfs change-format-version'");
         }
         FileStatus file = statuses.read(asker.ino());
         if (file == null) {
             throw new Refusal(Errno.ENOENT, "it was removed");
         }
         if (!file.state().regular()) {
-            throw new Refusal(Errno.EISDIR, "rules hold for regular files: name one");
+            throw new Refusal(Errno.EISDIR, "rules apply only to regular files: name a regular file");
         }
         AgentDefaults defaults = Objects.requireNonNullElse(AgentDefaults.read(volume), own);
         Obstacles obstacles = Obstacles.of(volume, file, context.stores(), isFailing);

@@ -18,18 +18,19 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.NameText;
 
 /**
- * Which rule holds for a file, and what the agent does with it next. Users read it, so it has no paths and no stores.
+ * Which rule applies to a file, and what the agent does with the file next. Ordinary users read it, so it names no
+ * paths and no stores.
  *
- * @param copies of its present version, without those that are known to be damaged or lost
- * @param wanted how many its rule asks for
- * @param whenSeconds Unix time of the next step; 0 if that has none
- * @param text the same for people
+ * @param copies the number of copies of the current data version, without those known to be damaged or lost
+ * @param wanted the number of copies that the rule asks for
+ * @param whenSeconds the Unix time of the next step; 0 if no time is known
+ * @param text the next step, described for people
  */
 public record Explanation(String rule, int copies, int wanted, Step next, long whenSeconds, String text) {
-    /** The reason of a file for which nothing is left to do. */
+    /** The explanation for a released file with which the agent has nothing left to do. */
     public static final String OFFLINE = "it is offline until it is read or staged";
 
-    /** What happens to a file. */
+    /** What the agent does next with a file. */
     public enum Step {
         NOTHING,
         ARCHIVE,
@@ -37,7 +38,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         RELEASE
     }
 
-    /** Explains a file by its status and its obstacles. */
+    /** Builds the explanation for a file from its status and its obstacles. */
     public static Explanation of(
             FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
         Plan plan = heldUp(plan(file, stores, defaults, now), file, obstacles);
@@ -71,7 +72,8 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return Plan.nothing("it is never archived, and never released");
         }
         if (file.hasWrongSum()) {
-            return Plan.nothing("it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that");
+            return Plan.nothing(
+                    "it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that attribute");
         }
         return file.isInAllStores()
                 ? release(file.ruled(), stores, defaults, now)
@@ -93,7 +95,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         }
     }
 
-    /** Returns the stores whose copies count, and are not known to be gone. */
+    /** Returns the ids of the stores that have a copy of the file which is not known to be damaged or lost. */
     private static List<Long> sound(FileStatus file, Obstacles obstacles) {
         return file.copies().stream()
                 .map(ArchiveRecord::store)
@@ -176,7 +178,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         return seconds <= 0 ? "soon" : "in " + Amounts.longDuration(seconds);
     }
 
-    /** Returns the text for a line that has no heading "next". */
+    /** Returns the text without the prefix "nothing: ", for output that has no heading "next". */
     public String reason() {
         return next == Step.NOTHING && text.startsWith(Plan.NOTHING) ? text.substring(Plan.NOTHING.length()) : text;
     }

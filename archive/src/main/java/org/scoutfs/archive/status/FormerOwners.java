@@ -14,24 +14,26 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
-/** Finds mounted volumes that expect to be archived into a store which belongs to another one. */
+/** Finds mounted volumes that expect to be archived into a store which now belongs to another volume. */
 public final class FormerOwners {
     private static final System.Logger LOG = System.getLogger(FormerOwners.class.getName());
 
     /**
-     * @param needed whether that store awaits its adoption, so that files wait for it even if the volume has another
-     *     one
+     * The message about one such volume.
+     *
+     * @param needed whether the volume still has to adopt the store, so that files wait for it even if the volume has
+     *     another store
      */
     public record Finding(String text, boolean needed) {}
 
     private FormerOwners() {}
 
     /**
-     * Those among the volumes of this host.
+     * Finds the former owners of a store among the volumes that are mounted on this host.
      *
      * @param name a directory, or {@code s3://BUCKET/PREFIX}
-     * @param mountPoints by fsid
-     * @return by fsid, what to report
+     * @param mountPoints the mount points of this host, by fsid
+     * @return what to report, by fsid
      */
     public static Map<Long, Finding> of(String name, StorageOptions options, Map<Long, String> mountPoints)
             throws FsException, IOException {
@@ -64,13 +66,14 @@ public final class FormerOwners {
     }
 
     /**
-     * Whether a volume has lost a store to a restore, or was restored and could not be given it. A drill is neither.
+     * Returns whether a restore took the store away from this volume, or this volume was restored and could not take
+     * the store over. False for a volume that was restored as a drill.
      */
     public static boolean is(Volume volume, ArchiveStore store) throws FsException {
         return !Ownership.isOwner(volume, store) && Handover.mayAdopt(volume, store);
     }
 
-    /** What that means, and what to do. */
+    /** Returns the message for a former owner of a store, with advice on what to do. */
     public static String text(String mountPoint, ArchiveStore store) {
         return "the volume at %s is not archived into %s, which belongs to the volume with fsid %016x: give it back with 'scoutfs archive adopt', or make a new store"
                 .formatted(mountPoint, store.location(), store.fsid());

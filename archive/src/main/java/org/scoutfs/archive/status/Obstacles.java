@@ -17,12 +17,13 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 
 /**
- * What an agent knows to be in the way of one file.
+ * The known problems that may keep an agent from archiving, staging or releasing one file.
  *
- * @param down ids of the stores that do not answer
- * @param damaged ids of the stores that have a note of damage for the copy; earlier releases set no mark in the file
- * @param roomBytes what may still be staged
- * @param media by the id of a store, the state of the medium with its copy, unless that is trusted
+ * @param down the ids of the stores that do not answer
+ * @param damaged the ids of the stores that have a damage note for the file's copy; older versions of ScoutFS set no
+ *     mark on the file
+ * @param roomBytes the space on the data device that is available for staging
+ * @param media the state of the medium that holds the copy, by store id; trusted media are left out
  */
 public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
     private record OfStore(boolean damaged, MediumState medium) {}
@@ -31,7 +32,11 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
         this(down, damaged, roomBytes, Map.of());
     }
 
-    /** @param isFailing such stores are not asked: that could take minutes */
+    /**
+     * Asks the stores and the volume about the obstacles for a file.
+     *
+     * @param isFailing selects stores that count as down without being asked, since asking could take minutes
+     */
     public static Obstacles of(Volume volume, FileStatus file, StoreSet stores, Predicate<ArchiveStore> isFailing)
             throws FsException {
         Set<Long> down = new HashSet<>();
@@ -70,12 +75,12 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
                 current == null ? MediumState.TRUSTED : store.layout().mediumState(current.place()));
     }
 
-    /** Whether the copy in a store is known to be of no use. */
+    /** Returns whether the file's copy in a store is known to be damaged or on a lost medium. */
     boolean isGone(long store) {
         return damaged.contains(store) || media.get(store) == MediumState.LOST;
     }
 
-    /** Returns the worst that is known of the media with copies, as a phrase; empty if they are trusted. */
+    /** Returns a phrase for the worst state among the media that hold the file's copies; empty if all are trusted. */
     String mediaText() {
         return switch (media.entrySet().stream()
                 .filter(copy -> copy.getValue() == MediumState.LOST || !damaged.contains(copy.getKey()))

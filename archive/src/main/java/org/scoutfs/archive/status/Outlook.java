@@ -5,11 +5,15 @@ import java.util.List;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 
-/** Adds to the {@link Plan} for a file what only one kind of store knows, such as when its next batch begins. */
+/** Adjusts the {@link Plan} for a file with what only one kind of store knows, such as when its next batch begins. */
 public interface Outlook {
-    /** That of stores which take and give files at any time. */
+    /** Leaves the plan unchanged. It is for stores that can be written and read at any time. */
     Outlook NONE = (plain, _, _, _) -> plain;
 
-    /** @param stores all that are open, of any kind */
+    /**
+     * Returns the adjusted plan.
+     *
+     * @param stores all open stores, of any kind
+     */
     Plan adjust(Plan plain, FileStatus file, List<ArchiveStore> stores, long nowSeconds) throws IOException;
 }

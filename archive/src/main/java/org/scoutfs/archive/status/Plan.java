@@ -3,21 +3,24 @@ package org.scoutfs.archive.status;
 /**
  * What the agent does next with a file.
  *
- * @param whenSeconds Unix time of that step; 0 if it has none
- * @param text the same for people, without the advice to ask the administrator
+ * @param whenSeconds the Unix time of that step; 0 if no time is known
+ * @param text the step, described for people, without the advice to ask the administrator
  */
 public record Plan(Explanation.Step step, long whenSeconds, String text, Hold hold) {
-    /** Begins the text of a file that has no next step. */
+    /** The prefix of the text for a file that has no next step. */
     static final String NOTHING = "nothing: ";
 
-    /** What keeps the file from that step. */
+    /** What keeps the next step from happening. */
     public enum Hold {
         NONE,
         /** The data device has no room. */
         ROOM,
-        /** Something that only an administrator can put right. */
+        /** A problem that only an administrator can fix. */
         TROUBLE,
-        /** The same, and the text says that it is the medium of a copy. */
+        /**
+         * A problem with the medium of a copy, which only an administrator can fix. The text already mentions the
+         * medium.
+         */
         MEDIUM
     }
 
@@ -38,7 +41,7 @@ public record Plan(Explanation.Step step, long whenSeconds, String text, Hold ho
         return new Plan(step, otherSeconds, otherText, hold);
     }
 
-    /** Returns the same step, which does not come until an administrator acts. */
+    /** Returns the same step, blocked until an administrator acts. */
     public Plan heldUp(String why) {
         return new Plan(step, 0, why, Hold.TROUBLE);
     }

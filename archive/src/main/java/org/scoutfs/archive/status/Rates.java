@@ -5,10 +5,10 @@ import java.util.Map;
 import org.scoutfs.archive.report.ByteRate;
 
 /**
- * The bytes a second of the last minute.
+ * The transfer rates of the last minute, in bytes per second.
  *
- * @param archiving into one store. A file counts when its copy is complete
- * @param staging from all stores
+ * @param archiving the rate into one store; a file counts when its copy is complete
+ * @param staging the rate from all stores
  */
 public record Rates(long archiving, long staging) {
     public static final Rates NONE = new Rates(0, 0);
@@ -17,7 +17,7 @@ public record Rates(long archiving, long staging) {
     private static final String ARCHIVING = "archiving" + UNIT;
     private static final String STAGING = "staging" + UNIT;
 
-    /** Adds up what agents have reported. One that has not written its status for a minute has moved no bytes. */
+    /** Adds up the rates that agents have reported. An agent whose status is older than a minute counts as 0. */
     static Rates of(List<Map<String, String>> reported, long nowSeconds) {
         long archiving = 0;
         long staging = 0;
@@ -34,19 +34,20 @@ public record Rates(long archiving, long staging) {
         return nowSeconds - ArchiveProgress.seconds(agent) < ByteRate.WINDOW_SECONDS;
     }
 
-    /** Whether a line of an agent's status is a rate that has fallen to 0 since it was written. */
+    /** Returns whether a line of an agent's status is a rate that is too old, and so counts as 0. */
     public static boolean isOutdated(String name, Map<String, String> agent, long nowSeconds) {
         return name.endsWith(UNIT) && !isOfLastMinute(agent, nowSeconds);
     }
 
     /**
-     * Returns the lines with the rates of all contents between an agent and one store, whatever they were moved for.
+     * Returns the status lines with the rates of all contents that an agent sends to and receives from one store, for
+     * any purpose.
      */
     public static String trafficLines(long sent, long received) {
         return "sent" + UNIT + " " + sent + "\nreceived" + UNIT + " " + received + "\n";
     }
 
-    /** Returns them as lines of an agent's status. */
+    /** Returns these rates as lines of an agent's status. */
     public String lines() {
         return ARCHIVING + " " + archiving + "\n" + STAGING + " " + staging + "\n";
     }

@@ -18,11 +18,11 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
  * The result of a search for the released files whose contents are only in stores that the volume no longer uses. It is
- * a mark of the root directory, so that the next agent goes on with it.
+ * kept in a mark on the root directory, so that the next agent can resume the search.
  *
- * @param stores a word for the ids of these stores
- * @param next where the search goes on; null if it is complete
- * @param first the inode numbers of the first files
+ * @param stores a hash that identifies the set of these stores
+ * @param next where the search resumes; null if it is complete
+ * @param first the inode numbers of the first files that were found
  */
 public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, List<Long> first) {
     static final int MAX_NAMED = 100;
@@ -31,7 +31,10 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
     private static final Pattern TEXT =
             Pattern.compile("(\\S+) (?:done|(\\d{1,18})\\.(\\d{1,18})) (\\d{1,18})((?: \\d{1,18})*+)");
 
-    /** Returns null if the volume has no such stores. A search that has not begun is at its start. */
+    /**
+     * Returns the stored result, or an empty one at the start position if the search has not begun. Returns null if all
+     * stores of the volume are usable.
+     */
     public static @Nullable StrandedFiles read(Volume volume, ArchiveSettings settings) throws FsException {
         List<KnownStore> unused = settings.stores().stream()
                 .filter(store -> !store.state().isUsable())
@@ -39,7 +42,7 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
         if (unused.isEmpty()) {
             return null;
         }
-        // A store may come back, get more files, and be left out again.
+        // The hash includes the time, because a store may come back, get more files, and be left out again.
         String stores = Long.toHexString(unused.stream()
                 .mapToLong(store -> store.id() + store.sinceSeconds())
                 .reduce(0, (a, b) -> a ^ b));
@@ -65,7 +68,11 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
         return new StrandedFiles(stores, ChangeIndex.START, 0, List.of());
     }
 
-    /** @param after null if these were the last files */
+    /**
+     * Returns this result with more files added.
+     *
+     * @param after where the search resumes; null if these were the last files
+     */
     StrandedFiles plus(List<Long> found, @Nullable SeqEntry after) {
         return new StrandedFiles(
                 stores,

@@ -16,9 +16,15 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
-/** Finds the {@link StrandedFiles}, and reports them as troubles. For the agent that releases. One thread. */
+/**
+ * Finds the {@link StrandedFiles}, and reports them as troubles. It runs in the agent that releases files. Not
+ * thread-safe.
+ */
 public final class StrandedSearch {
-    /** Saving locks the root directory for all hosts. A complete result is checked as often. */
+    /**
+     * The time between two saves of the result, since saving locks the root directory for all hosts. A complete result
+     * is rechecked at the same interval.
+     */
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ArchiveContext context;
@@ -51,7 +57,7 @@ public final class StrandedSearch {
                 now.write(volume);
             }
             if (!report(now) && now.next() == null) {
-                // Files were removed, or staged from a store that was named by hand.
+                // Some files were removed, or staged from a store that was named by hand, so the search starts again.
                 state = StrandedFiles.start(now.stores());
                 return true;
             }
@@ -82,7 +88,7 @@ public final class StrandedSearch {
                         .toList();
     }
 
-    /** Returns whether all the named files are still stranded. */
+    /** Reports the files that a result lists, and returns whether all of them are still stranded. */
     private boolean report(StrandedFiles result) throws FsException {
         List<FileStatus> files = stranded(result.first());
         AgentTroubles troubles = context.log().troubles();
@@ -94,7 +100,7 @@ public final class StrandedSearch {
                     + (result.count() > StrandedFiles.MAX_NAMED ? " (one of " + result.count() + " such files)" : "");
             troubles.report(ArchiveTrouble.LOST, file.ino(), text);
             if (reported.add(file.ino()) && reported.size() == 1) {
-                context.log().problem(text + "; 'scoutfs archive store list' says more");
+                context.log().problem(text + "; 'scoutfs archive store list' shows the details");
             }
             over.remove(file.ino());
         }

@@ -1,11 +1,12 @@
 /**
- * What the commands and the metrics say of an archive.
+ * Gathers the status of an archive for commands and metrics.
  *
- * <p>{@code ArchiveProgress} asks one store whether an agent archives into it, and what is in its way.
- * {@code ArchiveBacklog} asks the volume what that store still lacks. {@code Explainer} answers {@code archive explain}
- * with the {@code Plan} for one file, to which a kind of store may add an {@code Outlook}. {@code StrandedSearch} finds
- * the released files that only unusable stores have. Only this search writes: it keeps its result in a mark of the root
- * directory.
+ * <p>{@code ArchiveProgress} asks one store whether an agent archives into it, and what problems the agent has.
+ * {@code ArchiveBacklog} asks the volume which files that store still lacks. {@code DiskState} describes the data
+ * device. {@code Explainer} answers {@code archive explain} with the {@code Plan} for one file, which a kind of store
+ * may adjust through an {@code Outlook}. {@code StrandedSearch} finds the released files whose contents are only in
+ * unusable stores. This search is the only class here that changes the volume: it keeps its result in a mark on the
+ * root directory.
  */
 @NullMarked
 package org.scoutfs.archive.status;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.NameText;
 
 /**
- * Reads the variables that the service {@code scoutfs-archive@} gives its agent, so that root's commands find the
- * agent's credentials. They are those of {@code archive.conf}, and over them those of {@code archive-INSTANCE.conf}. A
- * file that cannot be read counts as empty.
+ * Reads the environment variables that the service {@code scoutfs-archive@} gives its agent, so that root's commands
+ * find the agent's credentials. They come from {@code archive.conf} and from {@code archive-INSTANCE.conf}, which
+ * overrides it. A file that cannot be read counts as empty.
  */
 public final class AgentVariables {
     public static final Path DIRECTORY = Path.of("/etc/scoutfs");
@@ -25,10 +25,10 @@ public final class AgentVariables {
     private AgentVariables() {}
 
     /**
-     * Without a mount point, the file of an instance counts only if it is the only one, and {@code archive.conf} has no
-     * credentials.
+     * Returns the variables of the agent for a mount point. Without a mount point, the file of an instance is used only
+     * if there is exactly one, and {@code archive.conf} has no credentials.
      *
-     * @param mountPoint absolute; null if it is not known
+     * @param mountPoint an absolute path; null if it is not known
      */
     public static Map<String, String> read(
             Path directory, @Nullable String mountPoint, Predicate<Map<String, String>> hasCredentials) {
@@ -41,7 +41,8 @@ public final class AgentVariables {
                 variables.putAll(read(files.getFirst()));
             }
         }
-        // A quote that is not closed swallows the next lines. They may have keys, and a message may show the value.
+        // An unclosed quote swallows the following lines. Drop such values: they may contain secret keys, and a message
+        // could show them.
         variables.values().removeIf(value -> value.contains("\n"));
         return variables;
     }
@@ -64,7 +65,7 @@ public final class AgentVariables {
         }
     }
 
-    /** Returns what {@code systemd-escape --path} prints. */
+    /** Returns the name of the service instance for a mount point, as {@code systemd-escape --path} prints it. */
     static String instance(String mountPoint) {
         String path = mountPoint.replaceAll("/+", "/").replaceAll("^/|/$", "");
         StringBuilder name = new StringBuilder();

@@ -1,6 +1,6 @@
 package org.scoutfs.archive.storage;
 
-/** An object is in a class of storage from which it must be restored before it can be read. */
+/** An object is in a cold storage class, and must be restored before it can be read. */
 public class ColdObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 
@@ -9,14 +9,20 @@ public class ColdObjectException extends ObjectException {
     private final long aboutSeconds;
 
     /**
-     * @param sinceSeconds Unix time at which a restore was ordered; 0 if none was, or that is not known
-     * @param aboutSeconds Unix time at which it may be there; 0 if that is not known
+     * Creates the exception for one object.
+     *
+     * @param sinceSeconds the Unix time at which a restore was ordered; 0 if none was, or the time is not known
+     * @param aboutSeconds the Unix time at which the restore is expected to be done; 0 if that is not known
      */
     public ColdObjectException(String name, long sinceSeconds, long aboutSeconds) {
         this(name, sinceSeconds, aboutSeconds, "");
     }
 
-    /** @param advice ends the message */
+    /**
+     * Creates the exception with advice for the administrator.
+     *
+     * @param advice is appended to the message
+     */
     public ColdObjectException(String name, long sinceSeconds, long aboutSeconds, String advice) {
         super("object " + name + " is in cold storage" + advice);
         this.name = name;

@@ -28,9 +28,9 @@ import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
 
 /**
- * A directory on any mounted file system that renames at once and makes files durable on fsync. Objects are files of
- * the same names; {@code tmp/} has those that are being written. Without it nothing is written: the file system may not
- * be mounted. All that is made is private.
+ * Stores objects in a directory, on any mounted file system that renames atomically and makes files durable on fsync.
+ * Each object is a file of the same name, and is written in {@code tmp/} first. If {@code tmp/} is missing, nothing is
+ * written, because the file system may not be mounted. Only the owner may access the files that are created.
  */
 public final class DirectoryStorage implements ObjectStorage {
     private static final String TEMPORARIES = "tmp";
@@ -40,19 +40,25 @@ public final class DirectoryStorage implements ObjectStorage {
     private final AtomicLong temporaries = new AtomicLong();
 
     private record Found(Path path, boolean directory) {
-        /** With the slash that follows it in the names of what is in it. */
+        /**
+         * Returns the sort key: the name, with a slash appended for a directory, as in the names of the objects in it.
+         */
         private String order() {
             return path.getFileName() + (directory ? "/" : "");
         }
     }
 
-    /** @param process random, of this process: names its temporary files */
+    /**
+     * Creates the storage without accessing the directory.
+     *
+     * @param process a random number of this process, used in the names of its temporary files
+     */
     public DirectoryStorage(Path root, long process) {
         this.root = root.toAbsolutePath();
         this.process = Long.toHexString(process);
     }
 
-    /** Makes a directory able to keep objects. */
+    /** Prepares a directory for storing objects, by creating its folder for temporary files. */
     public static void prepare(Path root) throws IOException {
         PrivateFiles.createDirectories(root.resolve(TEMPORARIES));
     }
@@ -94,7 +100,7 @@ public final class DirectoryStorage implements ObjectStorage {
             return Files.readAllBytes(path(name));
         } catch (FileSystemException e) {
             if (!(e instanceof NoSuchFileException || e instanceof AccessDeniedException) && !Files.isDirectory(root)) {
-                throw new NoSuchFileException(e.getFile(), null, NameText.of(root) + " is no directory");
+                throw new NoSuchFileException(e.getFile(), null, NameText.of(root) + " is not a directory");
             }
             throw e;
         }
@@ -153,7 +159,7 @@ public final class DirectoryStorage implements ObjectStorage {
         try {
             return visitor.visit(info(name, file));
         } catch (NoSuchFileException e) {
-            // removed meanwhile
+            // The file was removed after it was listed.
             return true;
         }
     }
@@ -200,10 +206,13 @@ public final class DirectoryStorage implements ObjectStorage {
 
     @Override
     public void close() {
-        // no file is open between two calls
+        // No file stays open between two calls.
     }
 
-    /** Java gives no error numbers, only their texts in the language of the process. */
+    /**
+     * Returns the text of an error number in the language of this process. Java's exceptions have only that text, not
+     * the number.
+     */
     private static String localText(Errno errno) {
         long text = CFunction.ofLong("strerror").call(errno.number());
         return MemorySegment.ofAddress(text).reinterpret(Integer.MAX_VALUE).getString(0);
@@ -222,7 +231,7 @@ public final class DirectoryStorage implements ObjectStorage {
             } catch (NoSuchFileException e) {
                 throw new IOException(
                         NameText.of(root) + " has no folder '" + TEMPORARIES
-                                + "': the store is not mounted there, or is none",
+                                + "': the store is not mounted there, or this is not a store",
                         e);
             }
         }
@@ -252,7 +261,7 @@ public final class DirectoryStorage implements ObjectStorage {
                 channel.force(true);
                 channel.close();
             } catch (IOException e) {
-                // network file systems report errors of writes here
+                // Network file systems report write errors only here.
                 throw classified(e);
             }
             Durable.makeFolder(file.getParent(), root);

@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.NameText;
 
-/** Small files and folders that are there after a loss of power once the call has returned. */
+/** Writes small files and folders so that they survive a power loss once the call has returned. */
 public final class Durable {
     private Durable() {}
 
@@ -28,7 +28,7 @@ public final class Durable {
         syncFolder(file.getParent());
     }
 
-    /** Makes a folder and those above it, up to {@code top}, which exists. */
+    /** Creates a folder and its missing parents durably, up to {@code top}, which must exist. */
     public static void makeFolder(@Nullable Path folder, Path top) throws IOException {
         if (folder == null || folder.equals(top) || Files.isDirectory(folder)) {
             return;

@@ -22,7 +22,7 @@ final class EnvironmentFile {
         this.text = text;
     }
 
-    /** The last assignment of a name counts. */
+    /** Returns the variables by name. If a name is assigned several times, the last assignment counts. */
     static Map<String, String> parse(byte[] bytes) {
         return new EnvironmentFile(PastedText.decode(bytes).replaceAll("\r\n?", "\n") + "\n").variables();
     }
@@ -43,7 +43,7 @@ final class EnvironmentFile {
         return variables;
     }
 
-    /** Reads up to the end of the line, which quotes and backslashes may put off. */
+    /** Reads a value up to the end of the line. Quotes and backslashes may continue it on the next lines. */
     private String value() {
         StringBuilder value = new StringBuilder();
         while (at < text.length()) {
@@ -92,7 +92,7 @@ final class EnvironmentFile {
         value.setLength(kept);
     }
 
-    /** A character follows each backslash, since the text ends with a newline. */
+    /** Adds the character after a backslash. There always is one, because the text ends with a newline. */
     private void addEscaped(StringBuilder value) {
         char next = text.charAt(at++);
         if (next != '\n') {

@@ -6,14 +6,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostTimer;
 
-/** A lock that this process has, as long as it can write it in time. All threads. */
+/** A lock in a remote storage that this process holds for as long as it renews it in time. Thread-safe. */
 final class Lease implements ObjectStorage.Held {
     private final Leases leases;
     private final String name;
     private final String holder;
     private final HostClock clock;
 
-    /** Held while the lock is written, but not by those who ask. */
+    /** Is held while the lock object is written. {@link #isHeld} does not take it, and so never waits. */
     private final ReentrantLock writing = new ReentrantLock();
 
     @GuardedBy("writing")
@@ -25,14 +25,16 @@ final class Lease implements ObjectStorage.Held {
     @GuardedBy("writing")
     private HostTimer timer;
 
-    /** When the first try of the renewal in progress began: it may have arrived without an answer. */
+    /**
+     * When the first try of the current renewal began. That try may have reached the server although no answer came.
+     */
     @GuardedBy("writing")
     private long renewalNanos;
 
     @GuardedBy("writing")
     private boolean retrying;
 
-    /** When the last write that has arrived was begun. */
+    /** When the last successful write of the lock began. */
     private volatile long writtenNanos;
 
     private volatile boolean over;
@@ -57,7 +59,7 @@ final class Lease implements ObjectStorage.Held {
         return holder;
     }
 
-    /** Never again once it was not. */
+    /** Whether the lock is still held. Once this has returned false, it always does. */
     @Override
     public boolean isHeld() {
         if (!over && clock.nanoTime() - writtenNanos >= Leases.LOST_NANOS) {
@@ -80,7 +82,11 @@ final class Lease implements ObjectStorage.Held {
         }
     }
 
-    /** @return false if another one has the lock now */
+    /**
+     * Tries once to renew the lock.
+     *
+     * @return false if another process holds the lock now
+     */
     @GuardedBy("writing")
     private boolean writeAgain() {
         if (!retrying) {
@@ -97,13 +103,13 @@ final class Lease implements ObjectStorage.Held {
             writtenNanos = renewalNanos;
             retrying = false;
         } catch (IOException e) {
-            // again soon, until it is too late
+            // The renewal is retried soon, until the lease has expired.
             retrying = true;
         }
         return true;
     }
 
-    /** If the lock cannot be given back, it ends by itself. */
+    /** Unlocks. If that write fails, the lock expires by itself. */
     @Override
     public void close() {
         writing.lock();
@@ -114,7 +120,7 @@ final class Lease implements ObjectStorage.Held {
                 String _ = leases.rewrite(name, holder, LockText.FREE, tag);
             }
         } catch (IOException e) {
-            // others wait until it stands still
+            // Other processes take the lock once it has stayed unchanged for long enough.
         } finally {
             writing.unlock();
         }

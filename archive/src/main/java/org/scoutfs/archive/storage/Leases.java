@@ -11,32 +11,39 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 
 /**
- * The locks of any remote storage. A lock is an object that its holder writes again and again. One that has not changed
- * for {@link #DEAD_NANOS}, by the clock of the one who looks, has no holder any more. No clocks of hosts are compared.
+ * Implements locks for any remote storage. A lock is an object that its holder rewrites regularly. If another process
+ * sees it unchanged for {@link #DEAD_NANOS} by its own clock, the holder counts as dead. Clocks of different hosts are
+ * never compared.
  *
- * <p>Writes have conditions, so of two who take a lock one is refused. Some servers ignore conditions. Each who has
- * taken a lock finds that out by a write that must be refused; if it is not, it waits until others who began before
- * have written as well, and looks whose lock it is. On such servers it also reads the lock before each later write.
+ * <p>Writes are conditional, so if two processes take a lock at once, one is refused. Some servers ignore conditions. A
+ * process that has taken a lock tests for that with a write that must be refused. If the write succeeds, the process
+ * waits until competing writes have arrived, and then reads who holds the lock. On such servers it also reads the lock
+ * before each renewal.
  */
 public final class Leases {
-    /** From the start of one write of a holder to that of the next: 1,920 a day. */
+    /** The time from the start of one renewal to the start of the next. That makes 1,920 writes a day. */
     static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(45);
 
-    /** After a renewal that failed. */
+    /** The pause before a failed renewal is retried. */
     static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A holder that has written nothing for so long takes itself for dead, before others do. */
+    /** A holder that could not renew its lock for this long treats it as lost, shortly before others may take it. */
     static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(58);
 
-    /** The same in all releases: their agents may share a store. */
+    /**
+     * How long a lock must stay unchanged before its holder counts as dead. It must be the same in all versions of
+     * ScoutFS, because their agents may share a store.
+     */
     static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Longer than a small write takes. */
+    /**
+     * How long to wait for competing writes on a server that ignores conditions. It is longer than a small write takes.
+     */
     private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** No object has this tag. */
+    /** A tag that no object has, for a conditional write that must be refused. */
     private static final String NO_TAG = "0".repeat(32);
 
     private final TaggedObjects objects;
@@ -46,23 +53,31 @@ public final class Leases {
     /** What {@link #tryLock} last saw of each lock. */
     private final Map<String, Sighting> sightings = new ConcurrentHashMap<>();
 
-    /** The last hold of each lock through this object. */
+    /** The latest lease that this instance has acquired on each lock. */
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
 
-    /** Until the server has proved that it checks conditions, a read comes before each write of a holder. */
+    /**
+     * Whether the server has proved that it checks conditions. Until it has, a holder reads the lock before each write.
+     */
     private volatile boolean checksConditions;
 
-    /** @param nanos at which the first answer with this tag had arrived */
+    /**
+     * The tag that a lock was seen with.
+     *
+     * @param nanos when the first answer with this tag arrived
+     */
     private record Sighting(String tag, long nanos) {}
 
-    /** A lock as it was found. */
+    /** A lock object as it was read from the storage. */
     private record Found(
             LockText text, String tag, @Nullable Duration age) {
         boolean isFree() {
             return text.isFree() || text.process() != null && text.process().hasEnded();
         }
 
-        /** The age is only good for a guess whether to wait for a proof. */
+        /**
+         * Guesses from the lock's age whether its holder is alive. The guess is never taken as proof that it is dead.
+         */
         boolean seemsAlive() {
             return age == null || age.compareTo(Duration.ofNanos(DEAD_NANOS)) < 0;
         }
@@ -80,8 +95,9 @@ public final class Leases {
     }
 
     /**
-     * One request while another process holds it. Calls that find it unchanged for a minute prove its holder dead. Only
-     * the first call waits for that proof, and only if the holder seems dead: a command may make no second call.
+     * Tries to acquire a lock, which costs one request while another process holds it. If calls find the lock unchanged
+     * for a minute, its holder is dead. The first call waits for that minute if the holder seems dead, because a
+     * command may make no second call. Later calls do not wait for it.
      */
     public ObjectStorage.@Nullable Held tryLock(String name) throws IOException {
         long asked = clock.nanoTime();
@@ -101,7 +117,10 @@ public final class Leases {
         return lease;
     }
 
-    /** After an outage the last holder need not wait for its own lock to stand still. */
+    /**
+     * Whether the lock still names a lease that this instance has lost, as in an outage. It can then be taken again at
+     * once.
+     */
     private boolean isOwnAndLost(String name, Found found) {
         Lease last = leases.get(name);
         return last != null && !last.isHeld() && last.holder().equals(found.text.holder());
@@ -144,21 +163,22 @@ public final class Leases {
     }
 
     /**
-     * The lock is not as before any more. A server may know the condition of a first write, and not that of renewals.
+     * Tests whether the server refuses writes whose condition is false. It tests the condition for renewals too,
+     * because a server may support only the one for creating an object.
      */
     private boolean refusesStaleWrites(String name, LockText mine, @Nullable String before) {
         try {
             return write(name, mine, before) == null && (before != null || write(name, mine, NO_TAG) == null);
         } catch (IOException e) {
-            // no proof: the way that needs none is taken
+            // Without proof, assume that the server ignores conditions.
             return false;
         }
     }
 
     /**
-     * Writes a lock as its holder.
+     * Writes a lock that this process holds, to renew or unlock it.
      *
-     * @return the new tag; null if it has another holder now
+     * @return the new tag; null if the lock has another holder now
      */
     @Nullable
     String rewrite(String name, String holder, LockText text, String before) throws IOException {
@@ -170,10 +190,10 @@ public final class Leases {
     }
 
     /**
-     * Writes a lock that is as it was found.
+     * Writes a lock, provided that it has not changed since it was read.
      *
-     * @param before null if there was none
-     * @return the new tag; null if it is not as it was found
+     * @param before the tag that was read; null if the lock object did not exist
+     * @return the new tag; null if the lock has changed
      */
     private @Nullable String replace(String name, LockText text, @Nullable String before) throws IOException {
         String tag = write(name, text, before);
@@ -184,7 +204,7 @@ public final class Leases {
         if (now != null && now.tag().equals(before)) {
             return objects.writeAfterWrongRefusal(name, text.bytes(), now.tag());
         }
-        // An answer may have been lost, and the request was sent again.
+        // The write may have succeeded: if its answer was lost, only the retry was refused.
         return now != null && now.text.equals(text) ? now.tag() : null;
     }
 

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * name of each file begins with the {@link ProcessIdentity} of its writer: {@code pBOOT=NAMESPACE_PID_START_}.
  *
  * <ul>
- *   <li>The file of a process of this host goes as soon as that process has ended, and never before.
- *   <li>Any other file goes when it is unchanged for an hour, by the clock of the store. Its writer is on another host,
- *       in another namespace of processes, or of an earlier release. If it lives all the same, its write fails.
+ *   <li>The file of a process on this host is removed as soon as that process has ended, and never before.
+ *   <li>Any other file is removed when it has not changed for an hour, by the clock of the store. Its writer is on
+ *       another host, in another process namespace, or an older version of ScoutFS. If that writer is still running,
+ *       its write fails.
  * </ul>
  *
- * <p>Agents of earlier releases at once remove the files whose names begin with the id of this boot. The letter before
- * it makes them wait for the hour.
+ * <p>Older agents immediately remove files whose names begin with the id of the current boot. The leading {@code p}
+ * makes them wait for the hour instead.
  */
 public final class Leftovers {
     public static final long OTHERS_SECONDS = 3600;
@@ -29,7 +30,7 @@ public final class Leftovers {
 
     private Leftovers() {}
 
-    /** Returns what the names of the temporary files of this process begin with; empty where there is no /proc. */
+    /** Returns the prefix for the names of this process's temporary files; empty if there is no /proc. */
     public static String prefix() {
         return PREFIX;
     }
@@ -38,7 +39,7 @@ public final class Leftovers {
         return writer == null ? "" : "p" + writer.text().replace('/', '=').replace(' ', '_') + "_";
     }
 
-    /** Returns null if the name does not tell. */
+    /** Returns the process that writes a temporary file, or null if the file's name does not identify it. */
     private static @Nullable ProcessIdentity writer(Path temporary) {
         String name = temporary.getFileName().toString();
         int end = name.lastIndexOf('_');
@@ -48,8 +49,10 @@ public final class Leftovers {
     }
 
     /**
-     * @param probe a name for a file that tells the time
-     * @return bytes that were freed
+     * Removes those of the given temporary files whose writers are dead.
+     *
+     * @param probe an unused path, at which a file is briefly created to read the store's clock
+     * @return the number of bytes freed
      */
     static long remove(Iterable<Path> temporaries, Path probe) throws IOException {
         FileTime now = null;
@@ -72,7 +75,7 @@ public final class Leftovers {
                     freed += size;
                 }
             } catch (NoSuchFileException e) {
-                // a writer has finished it or given it up
+                // Its writer has finished or removed the file meanwhile.
             }
         }
         return freed;

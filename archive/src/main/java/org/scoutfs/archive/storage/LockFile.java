@@ -16,20 +16,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write lock on a file, which one process has.
+ * An exclusive lock of one process on a file.
  *
- * <p>A user who opened the file while it was readable can put a read lock on it for as long as that process lives,
- * whatever its mode is now. So a file that has only read locks is replaced. A read lock of this process proves that no
- * other has the write lock, and keeps it so. The lock on the new file, {@code NAME.new}, decides between processes that
- * try this at once.
+ * <p>A user who opened the file while it was readable can keep a read lock on it for as long as that process lives,
+ * whatever the file's mode is now. So a file that has only read locks is replaced by a new one. Meanwhile this process
+ * holds a read lock too, which proves that no other process has the write lock, and keeps others from getting it. If
+ * several processes try this at once, the one that locks the new file, {@code NAME.new}, wins.
  *
- * <p>A process loses its lock when it closes any descriptor of the file. So the holder never opens it a second time.
+ * <p>A process loses its lock when it closes any descriptor of the file, so the holder never opens it a second time.
  */
 final class LockFile implements ObjectStorage.Held {
     private static final Map<Path, Holder> HOLDERS = new ConcurrentHashMap<>();
 
     /**
-     * Who has a file locked in this process. Its monitor is held while the file is open for a question or an attempt.
+     * Remembers whether this process has locked a file. Its monitor is held while the file is open to test or take the
+     * lock.
      */
     private static final class Holder {
         @Nullable
@@ -50,14 +51,14 @@ final class LockFile implements ObjectStorage.Held {
         }
     }
 
-    /** The first one is of the file that had the name first. */
+    /** The open lock files: first the original one, then its replacement if there is one. */
     private final List<FileChannel> channels = new ArrayList<>();
 
     private volatile boolean held;
 
     private LockFile() {}
 
-    /** Null if another process, or this one, has it. */
+    /** Tries to lock a file. Returns null if any process, including this one, has it locked. */
     static @Nullable LockFile tryLock(Path file) throws IOException {
         Holder holder = Holder.of(file);
         synchronized (holder) {
@@ -70,7 +71,7 @@ final class LockFile implements ObjectStorage.Held {
         }
     }
 
-    /** Whether any process has it. */
+    /** Whether any process has the file locked. */
     static boolean isLocked(Path file) throws IOException {
         Holder holder = Holder.of(file);
         synchronized (holder) {
@@ -96,7 +97,7 @@ final class LockFile implements ObjectStorage.Held {
         Object before = Files.exists(file) ? identity(file) : null;
         FileChannel channel = open(file);
         if (channel.tryLock() != null) {
-            // it may have been replaced since it was opened
+            // The file may have been replaced since it was opened.
             return before == null || before.equals(identity(file));
         }
         if (before == null || channel.tryLock(0, Long.MAX_VALUE, true) == null) {

@@ -13,8 +13,8 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
- * Asks whether somebody has a file locked. To try it with a lock of one's own would keep others from it for that
- * moment. Only write locks count: a read lock needs no more than permission to read.
+ * Checks whether a file is locked without locking it, because even a brief lock would keep other processes out. Only
+ * write locks count, since anyone who may read the file can take a read lock.
  */
 public final class LockQuestion {
     private static final CFunction OPEN = CFunction.ofInt("open");
@@ -27,7 +27,7 @@ public final class LockQuestion {
 
     private LockQuestion() {}
 
-    /** Nobody has a file locked that is not there. */
+    /** Whether any process has a write lock on the file. Returns false if the file does not exist. */
     public static boolean isLocked(Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             int fd = (int) OPEN.call(NameText.allocate(arena, NameText.of(file)).address(), OpenFlags.O_CLOEXEC);
@@ -50,7 +50,7 @@ public final class LockQuestion {
 
     private static void check(int result, Path file) throws IOException {
         if (result < 0) {
-            throw new IOException("cannot ask who has " + NameText.of(file) + " locked: "
+            throw new IOException("cannot check whether " + NameText.of(file) + " is locked: "
                     + Errno.of(-result).text());
         }
     }

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in an object that is a lock.
+ * The contents of a lock object in a remote storage.
  *
  * <pre>
  * scoutfs-lock 1
- * holder HEX             random, of one hold; "none" if nobody has the lock
- * turn N                 differs each time the holder writes, so that others see that it lives
+ * holder HEX             random, new for each acquisition; "none" if nobody has the lock
+ * turn N                 differs each time the holder writes, so that others see that it is alive
  * process BOOT/NS PID START
  * </pre>
  *
- * @param process null if nobody has the lock, or it is not known
+ * @param process the holder's process; null if nobody holds the lock, or the process is not known
  */
 record LockText(String holder, long turn, @Nullable ProcessIdentity process) {
     private static final String MARK = "scoutfs-lock 1";
@@ -37,7 +37,7 @@ record LockText(String holder, long turn, @Nullable ProcessIdentity process) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Something else, or of a later version, counts as a holder of which nothing is known. */
+    /** Parses a lock object. Text of an unknown form counts as a lock with an unknown holder. */
     static LockText parse(byte[] bytes) {
         Map<String, String> values = new HashMap<>();
         new String(bytes, StandardCharsets.US_ASCII).lines().forEach(line -> {

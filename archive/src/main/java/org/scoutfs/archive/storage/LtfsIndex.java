@@ -14,23 +14,28 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.NameText;
 
 /**
- * The index of an LTFS cartridge. After a loss of power only files in the last index are there, and fsync writes none.
- * The root directory of the cartridge has two attributes for it: one with the time of the last index, and one that
- * writes an index when it is set, if anything has changed.
+ * Makes sure that the index of an LTFS cartridge includes a file. Only files in the last index survive a power loss,
+ * and fsync writes no index. The root directory of the cartridge has two attributes for this: one has the time of the
+ * last index, and setting the other writes an index if anything has changed.
  */
 final class LtfsIndex {
     private static final String TIME = "ltfs.indexTime";
     private static final String SYNC = "ltfs.sync";
 
-    /** For small steps of the clock. */
+    /**
+     * How much newer than a file an index must be to count as including it. This allows for small steps of the clock.
+     */
     private static final long MARGIN_SECONDS = 60;
 
     private LtfsIndex() {}
 
-    /** Returns when an index on tape has the file. One index serves all files that got their names before it. */
+    /**
+     * Writes an index to tape unless the last one already includes the file. One index covers all files that got their
+     * names before it.
+     */
     static void cover(Path file, long nowSeconds) throws IOException {
         Path real = file.toRealPath();
-        // a library has each cartridge as a directory below the mount point
+        // In a tape library, each cartridge is a directory below the mount point.
         for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {
             String time = time(folder);
             if (time != null) {
@@ -45,7 +50,7 @@ final class LtfsIndex {
                         + TIME + "; mount the whole cartridge, not a part of it");
     }
 
-    /** Null if it is not the root of a cartridge. */
+    /** Returns the time of the last index, or null if the folder is not the root of a cartridge. */
     private static @Nullable String time(Path folder) throws IOException {
         ByteBuffer value = ByteBuffer.allocate(64);
         try {
@@ -56,7 +61,10 @@ final class LtfsIndex {
         }
     }
 
-    /** A rename sets the change time. An index from the future shows that the clock went back, and proves nothing. */
+    /**
+     * Whether the last index was written after the file got its name, which sets its change time. An index from the
+     * future shows that the clock went back, and proves nothing.
+     */
     private static boolean isIndexed(Path file, String indexTime, long nowSeconds) throws IOException {
         try {
             long indexed = Instant.parse(indexTime.trim()).getEpochSecond();
@@ -69,7 +77,7 @@ final class LtfsIndex {
         }
     }
 
-    /** The value becomes the comment of the index. */
+    /** Makes LTFS write an index. The value of the attribute becomes the comment of the index. */
     private static void write(Path root) throws IOException {
         try {
             attributes(root).write(SYNC, StandardCharsets.US_ASCII.encode("scoutfs release"));

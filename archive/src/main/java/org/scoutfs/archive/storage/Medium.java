@@ -13,17 +13,20 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
- * The file system under a directory store, and what it takes there to make a file durable. Those that are not named
- * here are trusted to honour fsync.
+ * The file system under a directory store, and the steps that make a file durable on it. File systems that this class
+ * does not name are trusted to honour fsync.
  *
- * @param type as the mount table has it
- * @param source the same
+ * @param type the type in the mount table
+ * @param source the source in the mount table
  */
 record Medium(String type, String source) {
     private static final CFunction FADVISE = CFunction.ofInt("posix_fadvise");
     private static final int POSIX_FADV_DONTNEED = 4;
 
-    /** Types that may upload a file long after fsync, and have no call that waits for it; with what to use instead. */
+    /**
+     * The file system types that may upload a file long after fsync, and have no call to wait for that. Each maps to
+     * advice on what to use instead.
+     */
     private static final Map<String, String> UPLOAD_LATER = Map.of(
             "fuse.rclone",
                     "name the bucket itself with s3://BUCKET/PREFIX, or use `rclone serve s3' without a VFS cache",
@@ -34,14 +37,14 @@ record Medium(String type, String source) {
         return new Medium(mount.type(), mount.name());
     }
 
-    /** As {@link ObjectStorage#makeDurable}, for a file that was synced before it got its name. */
+    /** Implements {@link ObjectStorage#makeDurable} for a file that was synced before it got its name. */
     void makeDurable(Path file) throws IOException {
         String instead = UPLOAD_LATER.get(type);
         if (instead != null) {
             throw new RejectedObjectException(NameText.of(file) + " is on a mount of type " + type
                     + ", which may upload it later or never, so it cannot be the only copy: " + instead);
         }
-        // its writer may have been killed right after the rename
+        // The writer may have been killed between the rename and the sync of the folder.
         Durable.syncFolder(file.getParent());
         if (isLtfs()) {
             LtfsIndex.cover(file, Host.system().clock().wallTime().seconds());
@@ -49,7 +52,9 @@ record Medium(String type, String source) {
         dropCache(file);
     }
 
-    /** LTFS names no type of its own, and has {@code ltfs:DEVICE} as its source. */
+    /**
+     * Whether this is an LTFS mount. LTFS may have the plain type {@code fuse}, with {@code ltfs:DEVICE} as its source.
+     */
     private boolean isLtfs() {
         return type.equals("fuse.ltfs") || type.equals("fuse") && (source.equals("ltfs") || source.startsWith("ltfs:"));
     }

@@ -9,23 +9,25 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
- * Keeps objects: bytes under a name. All threads, and any number of processes on any hosts.
+ * Stores objects: bytes under a name. Thread-safe, and any number of processes on any hosts may share a storage.
  *
  * <ul>
- *   <li>An object is there whole, or not at all; once a call that writes it has returned, no loss of power takes it
- *       away.
- *   <li>Names are paths without an empty step, {@code a/b/c}, of letters, digits and {@code . - _ =}.
- *   <li>An {@link IOException} says that the storage does not work now, and in words for an administrator what to do.
+ *   <li>An object exists completely or not at all. Once the call that writes it has returned, it survives a power loss.
+ *   <li>Names are paths such as {@code a/b/c}, without empty components, made of letters, digits and {@code . - _ =}.
+ *   <li>An {@link IOException} means that the storage does not work now. Its message tells an administrator what to do.
  *       The same call may succeed later.
- *   <li>{@link java.nio.file.NoSuchFileException}: it works, and there is no such object. {@link ColdObjectException}:
- *       it has to be restored first.
+ *   <li>{@link java.nio.file.NoSuchFileException} means that the storage works but has no such object.
+ *       {@link ColdObjectException} means that the object has to be restored first.
  * </ul>
  */
 public interface ObjectStorage extends AutoCloseable {
-    /** Folders of the objects with contents of files. Only these get a cold class; all others are control data. */
+    /**
+     * The folders of the objects that hold file contents. Only these may get a cold storage class; all other objects
+     * are control data.
+     */
     List<String> CONTENTS = List.of("packs/", "objects/");
 
-    /** Folder of the copies of checksum tables and pack indexes. */
+    /** The folder for the copies of checksum tables and pack indexes. */
     String TABLES = "tables/";
 
     /** Whether an object is in one of the folders {@link #CONTENTS}. */
@@ -34,11 +36,12 @@ public interface ObjectStorage extends AutoCloseable {
     }
 
     /**
-     * What is known of an object without reading it.
+     * The metadata of an object, which is known without reading it.
      *
-     * @param modifiedSeconds by the clock of the storage
-     * @param cold from {@link ObjectStorage#info}: it cannot be read now. In a listing: its class needs restores
-     * @param checksum of the server, as {@link Upload#checksum} gave it; empty if there is none
+     * @param modifiedSeconds when it was written, by the clock of the storage
+     * @param cold from {@link ObjectStorage#info}: whether the object cannot be read now. In a listing: whether its
+     *     storage class needs a restore before reading.
+     * @param checksum the server's checksum, as {@link Upload#checksum} returned it; empty if there is none
      */
     record Info(String name, long bytes, long modifiedSeconds, boolean cold, String checksum) {
         public Info(String name, long bytes, long modifiedSeconds) {
@@ -46,35 +49,43 @@ public interface ObjectStorage extends AutoCloseable {
         }
     }
 
-    /** Receives objects. */
+    /** Receives the objects of a listing. */
     @FunctionalInterface
     interface Visitor {
-        /** @return whether to go on */
+        /**
+         * Is called for each object.
+         *
+         * @return whether to continue the listing
+         */
         boolean visit(Info object) throws IOException;
     }
 
-    /** Writes one object from its beginning to its end. One thread. */
+    /** Writes one object from its beginning to its end. Not thread-safe. */
     interface Upload extends AutoCloseable {
-        /** Adds all that remains in the buffer. */
+        /** Appends the remaining bytes of the buffer to the object. */
         void write(ByteBuffer bytes) throws IOException;
 
         /** Makes the object durable and visible; it replaces one of the same name. */
         void finish() throws IOException;
 
-        /** After {@link #finish}: the server's checksum of the object, one word; empty if it has none. */
+        /**
+         * Returns the server's checksum of the object, without spaces; empty if it has none. Valid after
+         * {@link #finish}.
+         */
         default String checksum() {
             return "";
         }
 
-        /** Without {@link #finish} no object is left. */
+        /** Ends the upload. If {@link #finish} was not called, no object is created. */
         @Override
         void close() throws IOException;
     }
 
-    /** A name that this process alone has. */
+    /** A lock that this process holds. Closing it unlocks. */
     interface Held extends AutoCloseable {
         /**
-         * Whether it still does: others may have taken a process for dead that could not reach the storage for long.
+         * Whether this process still holds the lock. It may lose the lock if it cannot reach the storage for a long
+         * time.
          */
         boolean isHeld();
 
@@ -82,10 +93,12 @@ public interface ObjectStorage extends AutoCloseable {
         void close() throws IOException;
     }
 
-    /** Returns the place as it was opened, with the options that stood in it. A directory is an absolute path. */
+    /** Returns the place as it was opened, including any options in it. For a directory, this is an absolute path. */
     String location();
 
-    /** Where objects are files of the same names; null if they are none. */
+    /**
+     * Returns the directory in which each object is a file of the same name, or null if the storage is not a directory.
+     */
     default @Nullable Path directory() {
         return null;
     }
@@ -96,16 +109,16 @@ public interface ObjectStorage extends AutoCloseable {
     }
 
     /**
-     * Begins an object. If a process was killed while it wrote the same contents to the same name, the storage may take
-     * up what that has sent.
+     * Starts writing an object. If a process was killed while it wrote the same contents to the same name, the storage
+     * may reuse what that process had sent.
      *
-     * @param expectedBytes about how long it will be; not less
+     * @param expectedBytes the approximate length of the object; must not be less than the real length
      */
     Upload create(String name, long expectedBytes) throws IOException;
 
     /**
-     * As the other. A storage that sends an object in several requests keeps these in flight on the link. A directory
-     * has no need to, since the kernel writes behind.
+     * Starts writing an object over a link. A storage that sends an object in several requests keeps them in flight on
+     * the link. A directory ignores the link, because the kernel writes in the background.
      */
     default Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
         return create(name, expectedBytes);
@@ -118,73 +131,76 @@ public interface ObjectStorage extends AutoCloseable {
     byte[] get(String name) throws IOException;
 
     /**
-     * Reads as many bytes as the buffer has room for.
+     * Fills the buffer with the bytes of an object from an offset on.
      *
-     * @throws java.io.EOFException if the object ends before
+     * @throws java.io.EOFException if the object ends before the buffer is full
      */
     void read(String name, long position, ByteBuffer to) throws IOException;
 
     /**
-     * Orders the restore of a cold object, unless one is under way. No read of {@link #CONTENTS} or {@link #TABLES}
-     * does: a restore takes hours and is billed.
+     * Orders the restore of a cold object, unless one is in progress. Reading from {@link #CONTENTS} or {@link #TABLES}
+     * never orders one, because a restore takes hours and is billed.
      *
      * @throws ObjectException if the server refuses to restore this object
      */
     default void orderRestore(String name) throws IOException {}
 
     /**
-     * Called before the last other copy of an object's contents is given up: makes it durable where finishing it has
-     * not, and lets the next read come from the medium and not from a cache of this host.
+     * Makes an object durable if finishing it has not, and makes the next read come from the medium instead of this
+     * host's cache. Call it before the last other copy of the contents is given up.
      *
      * @throws RejectedObjectException if this storage cannot promise that; the message says what to use instead
      */
     default void makeDurable(String name) throws IOException {}
 
-    /** Why {@link #delete} frees no space here, and what does, as a phrase; empty if it frees space. */
+    /**
+     * Returns a phrase that says why {@link #delete} frees no space in this storage, and what does; empty if it frees
+     * space.
+     */
     default String keepsDeleted() throws IOException {
         return "";
     }
 
-    /** Null if there is no such object. */
+    /** Returns the metadata of an object, or null if there is no such object. */
     @Nullable
     Info info(String name) throws IOException;
 
     /**
-     * Objects whose names begin with a prefix, in the order of the bytes of their names.
+     * Visits the objects whose names begin with a prefix, in the byte order of their names.
      *
      * @param prefix ends with a slash, or is empty
      */
     void forEach(String prefix, Visitor visitor) throws IOException;
 
-    /** Removes objects; those that are not there count as removed. */
+    /** Removes objects. An object that does not exist is not an error. */
     void delete(Collection<String> names) throws IOException;
 
-    /** Objects that have to be restored before they can be read, and were ordered; those of this process. */
+    /** Returns the cold objects whose restore this process has ordered and is waiting for. */
     default List<ColdObjectException> awaited() {
         return List.of();
     }
 
     /**
-     * Becomes the only process that has a name, until it closes or ends. Advice, not a guard: some storages cannot tell
-     * a dead process from one that is cut off.
+     * Tries to acquire the lock with this name, which lasts until it is closed or the process ends. The lock is
+     * advisory, not a guarantee: some storages cannot distinguish a dead process from one that is cut off.
      *
-     * @return null if another one has it
+     * @return null if another process holds the lock
      */
     @Nullable
     Held tryLock(String name) throws IOException;
 
-    /** Whether some process has a name. */
+    /** Whether any process holds the lock with this name. */
     boolean isLocked(String name) throws IOException;
 
     /**
-     * Removes what processes that were killed had begun to write. What running processes write stays. Only the agent
-     * with the lock of the store calls this.
+     * Removes the unfinished objects of killed processes, but not those of running ones. Only the agent that holds the
+     * store's lock calls this.
      *
-     * @return bytes that were freed
+     * @return the number of bytes freed
      */
     long removeLeftovers() throws IOException;
 
-    /** Whether it is known to have no room left. */
+    /** Whether the storage is known to have no room left. */
     default boolean isFull() throws IOException {
         return false;
     }

@@ -12,8 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Files and directories for their owner alone, from the moment they are made. Neither the umask nor a default ACL adds
- * to the mode of a new file, and a mode without group bits masks all named entries of a POSIX ACL (acl(5)).
+ * Creates files and directories that only their owner can access, from the moment they exist. Neither the umask nor a
+ * default ACL adds to the mode of a new file, and a mode without group bits masks all named entries of a POSIX ACL
+ * (acl(5)).
  */
 public final class PrivateFiles {
     private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
@@ -21,12 +22,12 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    /** As {@link FileChannel#open}. A file that exists keeps its mode. */
+    /** Opens a file like {@link FileChannel#open}. A new file gets mode 0600; an existing one keeps its mode. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return FileChannel.open(file, Set.of(options), PosixFilePermissions.asFileAttribute(FILE));
     }
 
-    /** As {@link Files#createDirectories}. */
+    /** Creates directories like {@link Files#createDirectories}, with mode 0700. */
     public static void createDirectories(Path directory) throws IOException {
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(DIRECTORY));
     }

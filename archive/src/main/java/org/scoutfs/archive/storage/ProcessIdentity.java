@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one process among those of all hosts, so that others on the same host can tell that it has ended.
+ * Identifies one process among those of all hosts, so that other processes on its host can check whether it has ended.
  *
- * @param place start of a kernel, and the namespace in which the process has its number
- * @param start when it began, in ticks since the kernel did: numbers are used again
+ * @param place the boot id of the kernel, and the namespace in which the pid is valid
+ * @param start when the process started, in ticks since boot. It is needed because pids are reused.
  */
 record ProcessIdentity(String place, long pid, String start) {
     private static final Path PROCESSES = Path.of("/proc");
 
-    /** In /proc/PID/stat, counted from the state: proc(5). */
+    /** The index of the start time among the fields of /proc/PID/stat, counted from the state field: see proc(5). */
     private static final int START = 19;
 
-    /** Null where there is no /proc. */
+    /** Returns the identity of this process, or null if there is no /proc. */
     static @Nullable ProcessIdentity ofThis() {
         long pid = ProcessHandle.current().pid();
         try {
@@ -41,7 +41,7 @@ record ProcessIdentity(String place, long pid, String start) {
     private static String start(long pid) throws IOException {
         String line =
                 Files.readString(PROCESSES.resolve(Long.toString(pid)).resolve("stat"), StandardCharsets.ISO_8859_1);
-        // the command's name before may have blanks and brackets
+        // The command name, which comes before, may contain spaces and parentheses.
         return line.substring(line.lastIndexOf(')') + 2).split(" ", -1)[START];
     }
 
@@ -49,7 +49,7 @@ record ProcessIdentity(String place, long pid, String start) {
         return place + " " + pid + " " + start;
     }
 
-    /** Null if it is no such text. */
+    /** Parses what {@link #text} has written. Returns null if the text is malformed. */
     static @Nullable ProcessIdentity parse(String text) {
         String[] words = text.split(" ", -1);
         return words.length == 3 && words[1].matches("[0-9]{1,18}")
@@ -57,7 +57,10 @@ record ProcessIdentity(String place, long pid, String start) {
                 : null;
     }
 
-    /** Whether this process can see that one: both have the same kernel and the same namespace of processes. */
+    /**
+     * Whether the identified process is visible from here: it has the same kernel boot and process namespace as this
+     * one.
+     */
     boolean isOfThisHost() {
         try {
             return place.equals(placeOfThis());
@@ -66,7 +69,9 @@ record ProcessIdentity(String place, long pid, String start) {
         }
     }
 
-    /** Certain if true: of processes elsewhere nothing is known. */
+    /**
+     * Whether the process is known to have ended. Returns false for a process on another host, whose fate is unknown.
+     */
     boolean hasEnded() {
         try {
             return isOfThisHost() && !start.equals(start(pid));

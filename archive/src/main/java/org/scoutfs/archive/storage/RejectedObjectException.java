@@ -1,6 +1,6 @@
 package org.scoutfs.archive.storage;
 
-/** The storage works, but does not take one object or cannot make it durable: it is too large, for instance. */
+/** The storage works, but refuses one object or cannot make it durable, for example because it is too large. */
 public final class RejectedObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 

@@ -8,8 +8,8 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 
 /**
- * Sends the requests of any remote storage, and sends them again if that may help. The pauses grow, differ between
- * hosts, and are at least as long as the server asks for. All threads may use it.
+ * Sends the requests of any remote storage, and retries them if that may help. The pauses between tries grow, vary at
+ * random, and are at least as long as the server asks for. Thread-safe.
  */
 public final class RetriedRequests {
     /** How long a server may be silent. Each kind of storage sets this on its connections. */
@@ -19,10 +19,10 @@ public final class RetriedRequests {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** After this no request is sent again: the caller has its own ways to wait. */
+    /** The time after which a request is no longer retried. The caller has its own ways to wait longer. */
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** For requests that must be answered soon, or are sent again anyway. */
+    /** The number of tries for requests that must be answered soon, or that the caller repeats anyway. */
     private static final int FEW_TRIES = 3;
 
     private static final long SHORT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,28 +33,29 @@ public final class RetriedRequests {
     private final int mostTries;
     private final long limitNanos;
 
-    /** One request with its answer read to the end. */
+    /** Sends one request and reads its whole answer. */
     @FunctionalInterface
     public interface Request<T> {
         T send() throws IOException;
     }
 
     /**
-     * What one failed try means.
+     * The result of classifying one failed try.
      *
-     * @param report is thrown if the request is not sent again
-     * @param passes whether the same request may succeed soon
-     * @param retryAfterSeconds how long the server wants to be left alone; 0 if it does not say
+     * @param report the exception to throw if the request is not retried
+     * @param passes whether the failure is temporary, so that the same request may succeed soon
+     * @param retryAfterSeconds how long the server asks the client to wait; 0 if it does not say
      */
     public record Failure(IOException report, boolean passes, long retryAfterSeconds) {}
 
-    /** Knows the failures of one kind of storage. */
+    /** Decides what the failures of one kind of storage mean. */
     @FunctionalInterface
     public interface Classifier {
         /**
-         * Throws an unchecked exception again if it is a mistake of the program, and no failure of the storage.
+         * Classifies a failed try. Rethrows an unchecked exception if it shows a bug rather than a failure of the
+         * storage.
          *
-         * @param what completes "cannot ..."
+         * @param what the action, as words that complete "cannot ..."
          */
         Failure classify(String what, Exception thrown);
     }
@@ -71,13 +72,15 @@ public final class RetriedRequests {
         this.limitNanos = limitNanos;
     }
 
-    /** Returns a sender that gives up sooner, as {@link Leases} need it. */
+    /** Returns a sender that gives up sooner, which {@link Leases} needs. */
     public RetriedRequests brief() {
         return new RetriedRequests(classifier, clock, random, FEW_TRIES, SHORT_LIMIT_NANOS);
     }
 
     /**
-     * @param what completes "cannot ..."
+     * Sends a request, with retries, and returns its result.
+     *
+     * @param what the action, as words that complete "cannot ..."
      * @throws IOException the {@link Failure#report} of the last try
      */
     public <T> T send(String what, Request<T> request) throws IOException {
@@ -107,7 +110,7 @@ public final class RetriedRequests {
         return Math.max(TimeUnit.SECONDS.toNanos(leastSeconds), longest / 2 + random.nextLong(longest / 2));
     }
 
-    /** Returns the report of a request whose thread was interrupted. */
+    /** Returns the exception for a request whose thread was interrupted. */
     public static InterruptedIOException interrupted(String what) {
         return new InterruptedIOException("cannot " + what + ": interrupted");
     }

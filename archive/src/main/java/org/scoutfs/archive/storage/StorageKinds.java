@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 
-/** The registry of the kinds of remote storage. A place without a scheme is a directory, and needs no look into it. */
+/**
+ * The registry of the kinds of remote storage. A place without a scheme is a directory, and does not need the registry.
+ */
 public final class StorageKinds {
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://");
 
     private StorageKinds() {}
 
-    /** Whether a place begins with {@code SCHEME://}, be it of a known kind or not. */
+    /** Whether a place begins with {@code SCHEME://}, even if the scheme is unknown. */
     public static boolean hasScheme(String place) {
         return SCHEME.matcher(place).lookingAt();
     }
@@ -20,7 +22,7 @@ public final class StorageKinds {
     /**
      * Finds the kind of a place that has a scheme.
      *
-     * @throws IOException if there is none
+     * @throws IOException if no kind has that scheme
      */
     public static StorageKind of(String place) throws IOException {
         String scheme = place.substring(0, place.indexOf("://"));
@@ -31,7 +33,7 @@ public final class StorageKinds {
             }
             known.add(kind.scheme() + "://");
         }
-        // The rest of the place is left out: it may have a password.
+        // The message leaves out the rest of the place, which may contain a password.
         throw new IOException("this program knows no storage of the kind " + scheme
                 + "://; name a directory, or a place" + " that begins with " + String.join(" or ", known));
     }

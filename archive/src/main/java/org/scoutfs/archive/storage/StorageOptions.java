@@ -3,7 +3,9 @@ package org.scoutfs.archive.storage;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a command knows about all its remote places. Each {@link StorageKind} takes what it understands. */
+/**
+ * The options that a command has for all its remote places. Each {@link StorageKind} uses those that it understands.
+ */
 public interface StorageOptions {
     /** Returns the options of the command line, by their names without dashes. */
     Map<String, String> given();

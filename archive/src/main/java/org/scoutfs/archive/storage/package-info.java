@@ -1,10 +1,10 @@
 /**
- * Where the objects of an archive store are: {@link org.scoutfs.archive.storage.ObjectStorage}. What objects mean is
- * none of its business.
+ * Keeps the objects of an archive store, behind the interface {@link org.scoutfs.archive.storage.ObjectStorage}. This
+ * package does not interpret their contents.
  *
  * <p>A place without a scheme is a {@link org.scoutfs.archive.storage.DirectoryStorage}. Every other place belongs to a
- * {@link org.scoutfs.archive.storage.StorageKind}, which has a package of its own. What all remote kinds need stands
- * here once:
+ * {@link org.scoutfs.archive.storage.StorageKind}, which has a package of its own. These classes do the jobs that all
+ * remote kinds share:
  *
  * <pre>
  * job                            class            what a kind supplies

@@ -10,21 +10,24 @@ import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.libc.NameText;
 
-/** What the agent of each mount last reported: {@code status/IDENT}, lines of a name and a value. All threads. */
+/**
+ * The status that the agent of each mount last wrote to the store. Each is an object {@code status/IDENT} with lines of
+ * a name and a value. Thread-safe.
+ */
 public final class AgentStatuses {
-    /** The line that names the latest version of stores that an agent knows. Earlier releases write none. */
+    /** The name of the status line with the highest store version that the agent supports. Older agents omit it. */
     public static final String KNOWS = "store_version";
 
-    /** The line that says whether an agent adds states to the catalog when it archives. */
+    /** The name of the status line that says whether the agent adds states to the catalog when it archives. */
     public static final String KEEPS_CATALOG = "keeps_catalog";
 
-    /** The line by which an agent confirms that it copies no more files into the store. */
+    /** The name of the status line by which an agent confirms that it copies no more files into the store. */
     public static final String RETIRING = "retiring";
 
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-    /** An agent that has reported within this time may still run. */
+    /** An agent that has written its status within this time may still be running. */
     private static final long REPORTED_SECONDS = 3600;
 
     private final ObjectStorage storage;
@@ -32,13 +35,13 @@ public final class AgentStatuses {
     private final List<RecentUses> otherTimes;
 
     /**
-     * What an agent last reported.
+     * The status that one agent last wrote.
      *
-     * @param agent its name
-     * @param modifiedSeconds when, by the clock of the store
+     * @param agent the name of the agent
+     * @param modifiedSeconds when it was written, by the clock of the store
      */
     public record Status(String agent, String text, long modifiedSeconds) {
-        /** Of names that come several times, the first. */
+        /** Returns the value of each line by its name. If a name occurs several times, the first line counts. */
         public Map<String, String> values() {
             Map<String, String> values = new HashMap<>();
             text.lines()
@@ -47,13 +50,17 @@ public final class AgentStatuses {
             return values;
         }
 
-        /** Whether the agent can work with a store of some version, from version 4 on. */
+        /** Whether the agent supports the given store version. Only meaningful for version 4 and later. */
         public boolean knows(int version) {
             String latest = values().getOrDefault(KNOWS, "");
             return latest.matches("\\d{1,9}") && Integer.parseInt(latest) >= version;
         }
 
-        /** @param nowSeconds by the clock of the store */
+        /**
+         * Whether the status is so recent that the agent may still be running.
+         *
+         * @param nowSeconds the current time by the clock of the store
+         */
         public boolean mayStillRun(long nowSeconds) {
             return nowSeconds - modifiedSeconds < REPORTED_SECONDS;
         }
@@ -70,7 +77,7 @@ public final class AgentStatuses {
         uses.save(agent);
     }
 
-    /** By name. */
+    /** Returns the statuses of all agents, sorted by agent name. */
     public List<Status> list() throws IOException {
         List<Status> all = new ArrayList<>();
         storage.forEach(FOLDER, object -> {
@@ -78,7 +85,7 @@ public final class AgentStatuses {
                 String text = NameText.decode(storage.get(object.name()));
                 all.add(new Status(object.name().substring(FOLDER.length()), text, object.modifiedSeconds()));
             } catch (NoSuchFileException e) {
-                // removed meanwhile
+                // The status was removed after it was listed.
             }
             return true;
         });
@@ -86,8 +93,8 @@ public final class AgentStatuses {
     }
 
     /**
-     * Removes what agents have left that were silent for a day before this one's last report. Each mount has a name of
-     * its own, so they pile up.
+     * Removes the statuses that are more than a day older than the given agent's, and takes over the lists of recent
+     * uses of those agents. Each mount has a new name, so old statuses would pile up.
      */
     public void removeFormer(String agent) throws IOException {
         List<ObjectStorage.Info> all = new ArrayList<>();

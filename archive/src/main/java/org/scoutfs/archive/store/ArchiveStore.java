@@ -27,23 +27,26 @@ import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**
- * An archive that carries the mark of a volume. Any number of agents, on any hosts, may have it open; all threads.
+ * An open store of the archive. Any number of agents, on any hosts, may have the same store open. Thread-safe.
  *
- * <p>A place without the mark is refused: it may be the empty directory of a store that is not mounted, and then
- * nothing would seem to be archived and everything lost. So an {@link ObjectException} leaves this class only after the
- * mark was read again.
+ * <p>A place without a store header is refused. It may be the empty mount point of a store that is not mounted, and
+ * then all copies would seem to be lost. For the same reason, this class reads the header again before it throws an
+ * {@link ObjectException}.
  */
 public final class ArchiveStore implements AutoCloseable {
-    /** All parts of an object but the last have this many bytes. */
+    /** The size of each part of an object, except the last part. */
     public static final int PART_BYTES = 4 << 20;
 
-    /** The latest version of stores in directories and buckets. */
+    /** The highest store version for directories and buckets. */
     public static final int VERSION = StoreHeader.BLOCKS;
 
-    /** The first version in which contents may have {@linkplain MovedObjects moved}. */
+    /** The first store version in which prune may {@linkplain MovedObjects move} copies to other packs. */
     public static final int MOVES_VERSION = StoreHeader.CURRENT;
 
-    /** In stores of version 1 and 2. Later ones add their id, so that a file can be in several. */
+    /**
+     * The name of the record attribute for stores of version 1 and 2. Later stores append their id, so that a file can
+     * have records for several stores.
+     */
     public static final String RECORD = "scoutfs.hide.archive";
 
     private static final String POSITION = "position";
@@ -67,7 +70,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final Lock markLock = new ReentrantLock();
     private volatile StoreHeader mark;
 
-    /** Opens the place that a mark names for the contents. */
+    /** Opens the separate place for file contents that a store header names. */
     @FunctionalInterface
     public interface Places {
         ObjectStorage open(String name) throws IOException;
@@ -119,28 +122,43 @@ public final class ArchiveStore implements AutoCloseable {
         throw new IllegalStateException("this build lacks the layout for stores of version " + version);
     }
 
-    /** @param process random, of this process: part of the names that it gives */
+    /**
+     * Opens the store in a directory.
+     *
+     * @param process a random number of this process, used in the names of the objects that it writes
+     */
     public static ArchiveStore open(Path root, long process) throws IOException {
         return open(new DirectoryStorage(root, process), process);
     }
 
-    /** As {@link #open(ObjectStorage, Places, long)}, if the contents are in the storage or in a directory. */
+    /**
+     * Opens a store like {@link #open(ObjectStorage, Places, long)}. If its contents are in a separate place, that
+     * place must be a directory.
+     */
     public static ArchiveStore open(ObjectStorage storage, long process) throws IOException {
         return open(storage, name -> new DirectoryStorage(NameText.path(name), process), process);
     }
 
-    /** As the next, for a caller that moves contents only on its own thread. */
+    /** Opens a store for a caller that transfers contents only on its own thread. */
     public static ArchiveStore open(ObjectStorage storage, Places places, long process) throws IOException {
         return open(storage, places, process, StoreLinks.serial());
     }
 
-    /** @param storage is closed with the store */
+    /**
+     * Opens a store that transfers contents over the given links.
+     *
+     * @param storage is closed when the store is closed
+     */
     public static ArchiveStore open(ObjectStorage storage, Places places, long process, StoreLinks links)
             throws IOException {
         return open(storage, places, process, links, Reserve::of);
     }
 
-    /** @param reserves gives the reserve for the storage that has the contents */
+    /**
+     * Opens a store with a given way to compute its reserve.
+     *
+     * @param reserves returns the reserve for the storage that has the contents
+     */
     static ArchiveStore open(
             ObjectStorage storage,
             Places places,
@@ -154,7 +172,7 @@ public final class ArchiveStore implements AutoCloseable {
         return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents), links);
     }
 
-    /** For questions about a store: contents that are in another place cannot be reached. */
+    /** Opens a store for reading and writing its control data. Contents in a separate place cannot be reached. */
     public static ArchiveStore openControl(ObjectStorage storage, long process) throws IOException {
         StoreHeader mark = StoreHeader.read(storage);
         return new ArchiveStore(
@@ -169,7 +187,7 @@ public final class ArchiveStore implements AutoCloseable {
         return mark.id();
     }
 
-    /** The volume that it belongs to. */
+    /** Returns the id of the volume that owns the store. */
     public long fsid() {
         return mark.fsid();
     }
@@ -178,34 +196,32 @@ public final class ArchiveStore implements AutoCloseable {
         return mark.version();
     }
 
-    /** As the user names it; for messages. */
+    /** Returns the place of the store as the user names it, for messages. */
     public String location() {
         return storage.location();
     }
 
-    /** For what lies in a store beside contents. */
+    /** Returns the underlying storage, for access to the store's control data. */
     public ObjectStorage storage() {
         return storage;
     }
 
-    /** The extended attribute in which files say where they are in this store. */
+    /** Returns the name of the extended attribute that holds a file's record for this store. */
     public String recordName() {
         return layout.recordName();
     }
 
-    /** Whether the same contents may be written again under the name of an object that is there. */
+    /** Whether the same contents may be written again under the name of an existing object. */
     public boolean reusesNames() {
         return layout.reusesNames();
     }
 
-    /** Returns how the contents are arranged. Failures of its calls are not checked against the mark. */
+    /** Returns the layout of the contents. If a direct call to it fails, nothing checks that the store is present. */
     public Layout layout() {
         return layout;
     }
 
-    /**
-     * Returns how this store does a job: in the way of its {@link LayoutKind} if that has one, else in the usual way.
-     */
+    /** Returns the store's {@link LayoutKind} if that implements the interface {@code job}, otherwise {@code usual}. */
     public <T> T way(Class<T> job, T usual) {
         return job.isInstance(kind) ? job.cast(kind) : usual;
     }
@@ -218,7 +234,10 @@ public final class ArchiveStore implements AutoCloseable {
         return activity;
     }
 
-    /** A word that changes whenever an agent begins a new history, in which seqs and inode numbers mean other files. */
+    /**
+     * Returns an id of the store's current history. It changes whenever an agent begins a new history, in which seqs
+     * and inode numbers may mean other files.
+     */
     public String history() throws IOException {
         StoreHistory history = StoreHistory.read(storage);
         return Long.toHexString(fsid()) + "."
@@ -227,20 +246,20 @@ public final class ArchiveStore implements AutoCloseable {
                         : history.begins().size() + "." + history.firstState() + "." + history.checksSeq());
     }
 
-    /** Whether small files share objects. */
+    /** Whether small files are stored together in packs. */
     public boolean isPacked() {
         return mark.packs();
     }
 
     /**
-     * Whether this still is the same store. Asked before something counts as missing.
+     * Checks that the same store is still at its place. Call it before treating an object as missing.
      *
-     * @throws IOException if it is not, or does not answer
+     * @throws IOException if the store is gone, was replaced, or does not answer
      */
     public void checkPresent() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
         if (now.id() != mark.id() || now.fsid() != mark.fsid() && !now.readers().contains(mark.fsid())) {
-            throw new IOException(location() + " is another store now");
+            throw new IOException(location() + " now holds a different store than the one that was opened");
         }
         if (!mark.contents().isEmpty() && storage.info(mark.contentsMark()) == null) {
             throw new IOException(mark.contents() + " does not have the contents of the store " + location()
@@ -248,25 +267,29 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** @throws StoreGivenAwayException if it was given to another volume since it was opened */
+    /**
+     * Checks that the store still belongs to the same volume.
+     *
+     * @throws StoreGivenAwayException if it was given to another volume since it was opened
+     */
     public void checkOwner() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
         if (now.id() != mark.id()) {
-            throw new IOException(location() + " is another store now");
+            throw new IOException(location() + " now holds a different store than the one that was opened");
         }
         if (now.fsid() != mark.fsid()) {
             throw new StoreGivenAwayException(location(), now.fsid());
         }
     }
 
-    /** The directories that it has on this host. */
+    /** Returns the directories that the store uses on this host. Buckets are not included. */
     public List<Path> directories() {
         return directories;
     }
 
     /**
-     * Keeps other users out of a store in a directory, as far as its file system allows; {@link #exposure} has the
-     * result. Does not depend on the size of the store.
+     * Restricts the store's directories to their owner, as far as the file system allows. {@link #exposure} reports the
+     * result. The time that it takes does not depend on the size of the store.
      */
     public void makePrivate() throws IOException {
         for (Path directory : directories()) {
@@ -275,7 +298,7 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** Why other users of this host can get into the store; empty if they cannot, and for buckets. */
+    /** Returns why other users of this host can access the store. Empty if they cannot, and for buckets. */
     public String exposure() throws IOException {
         for (Path directory : directories()) {
             String why = StoreAccess.exposure(directory);
@@ -290,14 +313,14 @@ public final class ArchiveStore implements AutoCloseable {
         return process + "." + numbers.incrementAndGet();
     }
 
-    /** Begins an object of its own for a file. It never replaces other contents. */
+    /** Starts writing a file as a separate object, outside any pack. The object never replaces other contents. */
     public ObjectWriter write(FileVersion file) throws IOException {
         return layout.write(file);
     }
 
     /**
-     * Whether the place of the contents takes an object of the size of a small file. If it does, a larger one that it
-     * has refused is no reason to stop.
+     * Checks whether the store accepts contents, by writing and deleting a test object of the size of a small file. If
+     * it does, the refusal of a larger object is no reason to stop archiving.
      */
     public boolean takesObjects() {
         String probe = LargeName.PREFIX + "probe";
@@ -318,7 +341,8 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Reads the store's clock from an empty object that it writes. Returns nothing if the store takes not even that.
+     * Returns the time by the store's clock, read from an empty object that this method writes. Returns nothing if the
+     * store does not accept even an empty object.
      */
     public OptionalLong clockSeconds() throws IOException {
         String probe = "tmp/clock-" + unique();
@@ -333,13 +357,14 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** Begins an object for many small files, in a packed store. */
+    /** Starts writing a pack: one object for many small files. Only for stores that use packs. */
     public PackWriter newPack(long nowSeconds) throws IOException {
         return new PackWriter(storage, packName(nowSeconds), reserve);
     }
 
     /**
-     * As {@link #newPack}, for a pack that replaces larger ones. It makes room, so it may use that of the control data.
+     * Starts a pack like {@link #newPack}, but one that replaces larger packs. It frees space, so it may use the
+     * reserve that is kept for control data.
      */
     public PackWriter newFullerPack(long nowSeconds) throws IOException {
         return new PackWriter(storage, packName(nowSeconds), Reserve.NONE);
@@ -350,28 +375,28 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Writes a damaged or missing object of its own again, under its name and with its bytes. No record has to change.
+     * Writes a damaged or missing object outside a pack again, with the same name and bytes. No record has to change.
      *
      * @param source any sound copy of the same contents
-     * @return false if the source has other contents, or another sound object has got that name
+     * @return false if the source has other contents, or if another sound object now has that name
      */
     public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
         return !place.isInPack() && layout.rewrite(place, source);
     }
 
     /**
-     * As the other, for places in one pack.
+     * Writes damaged or missing copies of one pack again. No record has to change.
      *
-     * @param sound the objects that belong at these places
-     * @return false if the pack is gone, and an agent runs that would not find them in another one
+     * @param sound the sound objects, by the locations at which they belong
+     * @return false if the pack is gone, and an older agent is running that would not find the copies in another pack
      */
     public boolean rewrite(Map<CopyLocation, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
         return new PackRepair(this, sound).run(nowSeconds);
     }
 
     /**
-     * Raises the version unless an agent that would then refuse the store has reported lately. Returns whether the
-     * store has it.
+     * Raises the store version, unless an agent that does not support the new version has written its status recently.
+     * Returns whether the store now has at least that version.
      */
     boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
         if (mark.version() >= version) {
@@ -380,7 +405,7 @@ public final class ArchiveStore implements AutoCloseable {
         List<AgentStatuses.Status> earlier = statuses.list().stream()
                 .filter(status -> !status.knows(version))
                 .toList();
-        // Without a time, each of them may still run.
+        // If the store's clock cannot be read, assume that each of these agents is still running.
         long now = earlier.isEmpty() ? 0 : clockSeconds().orElse(0);
         if (earlier.stream().anyMatch(status -> status.mayStillRun(now))) {
             return false;
@@ -389,12 +414,15 @@ public final class ArchiveStore implements AutoCloseable {
         return true;
     }
 
-    /** From here on agents that do not know that version refuse the store, instead of taking objects for damaged. */
+    /**
+     * Raises the store version. Agents that do not support it then refuse the store, instead of treating its new
+     * objects as damaged.
+     */
     public void raiseVersion(int version) throws IOException {
         assert version < StoreHeader.PACKED == mark.version() < StoreHeader.PACKED
                 : "version " + version + " of " + mark;
         if (mark.version() < version) {
-            // Another process may have raised it further.
+            // Another process may have raised the version even further.
             change(now -> now.withVersion(Math.max(version, now.version())));
         }
     }
@@ -410,33 +438,39 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** Makes it the store of another volume, whose changes count from 0. The former one may still stage from it. */
+    /**
+     * Gives the store to another volume, and resets the position in the index of changes. The former owner may still
+     * stage from the store.
+     */
     public void giveTo(long fsid) throws IOException {
         storage.delete(List.of(POSITION));
         change(now -> now.withReader(now.fsid()).withOwner(fsid));
     }
 
-    /** Lets another volume stage files from it. */
+    /** Allows another volume to stage files from this store. */
     public void lendTo(long fsid) throws IOException {
         change(now -> now.withReader(fsid));
     }
 
-    /** Whether a volume may stage files from it, though it belongs to another one. */
+    /** Whether the given volume may stage files from this store although it does not own it. */
     public boolean isReadBy(long fsid) {
         return mark.readers().contains(fsid);
     }
 
     /**
-     * Opens an object and verifies its table.
+     * Opens an object and verifies its table of checksums.
      *
-     * @throws ObjectException if it is missing, damaged, unreadable or cold; so may reads of it
+     * @throws ObjectException if the object is missing, damaged, unreadable or cold. Later reads may also throw it.
      * @throws IOException if the store does not answer
      */
     public StoredObject open(CopyLocation place) throws IOException {
         return open(place, layout::open);
     }
 
-    /** As {@link #open(Place)}, to compare with its checksums: those of a large object come without reading it. */
+    /**
+     * Opens an object like {@link #open(CopyLocation)}, for a caller that only needs its checksums. Those of a large
+     * object are read from the copy of its table, so the object itself is not read.
+     */
     public StoredObject openTable(CopyLocation place) throws IOException {
         return open(place, layout::openTable);
     }
@@ -447,7 +481,7 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectBytes open(CopyLocation place) throws IOException;
     }
 
-    /** As {@link #open(Place)}, with another call of the {@link #layout}. */
+    /** Opens an object like {@link #open(CopyLocation)}, but through a given method of the {@link #layout}. */
     public StoredObject open(CopyLocation place, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
@@ -456,7 +490,7 @@ public final class ArchiveStore implements AutoCloseable {
             throw classify(where(place), e);
         }
         try {
-            // A drive reads one block after the other.
+            // A tape drive reads blocks in sequence, so parts are not fetched in parallel.
             StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
             return StoredObject.open(new CheckedBytes(bytes, this), place.name(), link);
         } catch (DamagedObjectException e) {
@@ -466,10 +500,10 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * The object of the storage that has some contents now. Reads none of them.
+     * Returns the metadata of the storage object that now holds a copy. Does not read the contents.
      *
-     * @throws DamagedObjectException if it is missing, or has another length than was written
-     * @throws RewrittenObjectException if it is cold and has another checksum
+     * @throws DamagedObjectException if the object is missing, or its length is not the one that was written
+     * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
     public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         try {
@@ -479,7 +513,11 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** @throws ObjectException if the medium with some contents has failed, and is not to have the only copy */
+    /**
+     * Checks that the medium that holds a copy is reliable.
+     *
+     * @throws ObjectException if the medium has failed, and must not hold the only copy of a file
+     */
     public void requireTrusted(CopyLocation place) throws IOException {
         try {
             layout.requireTrusted(place);
@@ -488,7 +526,7 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    /** As {@link ObjectStorage#makeDurable}, of what {@link #inspect} has found. */
+    /** Calls {@link ObjectStorage#makeDurable} for an object that {@link #inspect} has returned. */
     public void makeDurable(ObjectStorage.Info object) throws IOException {
         try {
             storage.makeDurable(object.name());
@@ -501,7 +539,10 @@ public final class ArchiveStore implements AutoCloseable {
         return location() + "/" + place.object();
     }
 
-    /** A failure with an object is that object's only while the store is there. */
+    /**
+     * Turns a failure to access an object into an {@link ObjectException}, which affects only that object. If the whole
+     * store is down, throws that failure instead.
+     */
     IOException classify(String where, IOException failure) throws IOException {
         if (failure instanceof ColdObjectException) {
             return failure;
@@ -511,8 +552,9 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * The latest object with the number and version of a file; null if there is none. That is a guess, since both come
-     * again with other contents: only for an administrator who vouches for it. All packs may be searched.
+     * Returns the latest copy with the given inode number and data version, or null if there is none. May search all
+     * packs. The result is a guess, because both numbers can be reused for other contents: use it only if an
+     * administrator vouches for it.
      */
     public @Nullable CopyLocation search(long ino, long version) throws IOException {
         CopyLocation found = layout.search(ino, version);
@@ -538,7 +580,10 @@ public final class ArchiveStore implements AutoCloseable {
         return uses;
     }
 
-    /** Returns when programs have read files. Unlike {@link #uses}, that only decides the order of releases. */
+    /**
+     * Returns the times at which programs have read files. Unlike {@link #uses}, they only decide the order in which
+     * files are released.
+     */
     public RecentUses reads() {
         return reads;
     }
@@ -556,20 +601,22 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Becomes the one agent that archives and releases.
+     * Tries to acquire the store's lock, which makes this process the one agent that archives and releases.
      *
-     * @return null if another one is
+     * @return null if another agent holds the lock
      */
     public ObjectStorage.@Nullable Held tryLock() throws IOException {
         return storage.tryLock(LOCK);
     }
 
-    /** Whether some agent, on any host, archives and releases now. */
+    /** Whether an agent, on any host, holds the store's lock and so archives and releases. */
     public boolean isLocked() throws IOException {
         return storage.isLocked(LOCK);
     }
 
-    /** {@link StorePosition#START} if it is missing or damaged. */
+    /**
+     * Returns the saved position in the index of changes, or {@link StorePosition#START} if it is missing or damaged.
+     */
     public StorePosition position() throws IOException {
         try {
             return StorePosition.parse(PastedText.decode(storage.get(POSITION)));

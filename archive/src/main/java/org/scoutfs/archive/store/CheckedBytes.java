@@ -3,7 +3,7 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The bytes of an object, whose failures are {@link ArchiveStore#classify classified}. */
+/** Wraps the bytes of an object, and passes each read failure through {@link ArchiveStore#classify}. */
 record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectBytes {
     @Override
     public String where() {

@@ -3,12 +3,15 @@ package org.scoutfs.archive.store;
 import java.lang.foreign.MemorySegment;
 import java.security.MessageDigest;
 
-/** The plain SHA-256 of a file, as sha256sum prints it: holes count as zeros. One thread. */
+/** Computes the plain SHA-256 of a file, as sha256sum prints it: holes count as zeros. Not thread-safe. */
 public final class ContentsSum {
-    /** To hash so many zeros takes about a second. */
+    /** The most bytes of holes that are hashed for a mostly empty file. Hashing them takes about a second. */
     private static final long MAX_HOLE_BYTES = 1L << 30;
 
-    /** About ten minutes. Without a limit, a user could occupy an agent for years with a file that costs nothing. */
+    /**
+     * The higher limit on holes for a file whose user has supplied a sum: about ten minutes of hashing. Without a
+     * limit, a user could occupy an agent for years with a file that takes no space.
+     */
     private static final long MAX_HOLE_BYTES_IF_GIVEN = 1L << 40;
 
     private static final byte[] ZEROS = new byte[64 << 10];
@@ -17,9 +20,9 @@ public final class ContentsSum {
     private long bytes;
 
     /**
-     * Whether a file gets a sum: not if it consists mostly of very large holes.
+     * Whether the sum of a file is cheap enough to compute. It is not if the file consists mostly of very large holes.
      *
-     * @param given whether its user has given a sum
+     * @param given whether the user has supplied an expected sum for the file
      */
     public static boolean isAffordable(long size, long holeBytes, boolean given) {
         return holeBytes <= Math.max(size - holeBytes, given ? MAX_HOLE_BYTES_IF_GIVEN : MAX_HOLE_BYTES);
@@ -29,7 +32,7 @@ public final class ContentsSum {
         return Digests.hex(Digests.of(contents));
     }
 
-    /** How many were added. */
+    /** Returns the number of bytes added so far. */
     public long bytes() {
         return bytes;
     }
@@ -46,7 +49,7 @@ public final class ContentsSum {
         bytes += count;
     }
 
-    /** Adds a part, and gives the SHA-256 of that part alone. The first part is hashed once for both. */
+    /** Adds a part, and returns the SHA-256 of that part alone. The first part is hashed only once for both sums. */
     byte[] addAndDigest(MemorySegment part) {
         boolean first = bytes == 0;
         add(part);

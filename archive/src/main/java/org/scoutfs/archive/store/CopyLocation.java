@@ -3,10 +3,11 @@ package org.scoutfs.archive.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the contents of a file are in a store.
+ * Where the copy of a file is in a store.
  *
- * @param name which contents these are
- * @param in what has them in a store of version 3; null where each object is a file of its own name
+ * @param name identifies the contents
+ * @param in the range of a storage object that holds the copy, from store version 3 on. Null in older stores, where
+ *     each copy is a file named by {@code name}.
  */
 public record CopyLocation(ObjectName name, @Nullable Part in) {
     @Override
@@ -14,7 +15,7 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
         return in == null ? name.toString() : name + " " + in;
     }
 
-    /** The object of the storage that had them when they were archived. */
+    /** Returns the name of the storage object that held the copy when it was archived. */
     public String object() {
         return in == null ? FileLayout.object(name) : in.object();
     }
@@ -24,14 +25,14 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
     }
 
     /**
-     * Bytes of an object of the storage, {@code NAME@OFFSET+BYTES} as text.
+     * A range of bytes in a storage object, written as {@code NAME@OFFSET+BYTES}.
      *
-     * @param object its name
+     * @param object the name of the storage object
      */
     public record Part(String object, long offset, long bytes) {
         private static final int MAX_DIGITS = 18;
 
-        /** Null if it is none. */
+        /** Parses {@code NAME@OFFSET+BYTES}. Returns null if the text does not have that form. */
         public static @Nullable Part parse(String text) {
             int at = text.indexOf('@');
             int plus = text.indexOf('+');

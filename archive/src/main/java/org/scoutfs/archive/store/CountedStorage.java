@@ -12,7 +12,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.transfer.StoreLinks;
 
-/** A storage whose calls are counted in a {@link StoreActivity}, and whose contents move over the links of a store. */
+/** Wraps a storage: counts its calls in a {@link StoreActivity}, and transfers contents over the store's links. */
 record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks links) implements ObjectStorage {
     @Override
     public String location() {
@@ -95,7 +95,7 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks 
         return activity.call(() -> Optional.ofNullable(storage.info(name))).orElse(null);
     }
 
-    /** The time that the visitor takes is not that of the storage. */
+    /** Lists the objects. The time spent in the visitor does not count as a call to the storage. */
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
         activity.run(() -> storage.forEach(prefix, object -> {

@@ -12,14 +12,14 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.libc.NameText;
 
 /**
- * The copies in a store that an agent or a command has found damaged, so that {@code status} shows them until they are
- * repaired: {@code damaged/INO}, a line with the place and a line for people. All threads.
+ * Notes about the copies that an agent or a command has found damaged, which {@code status} shows until they are
+ * repaired. Each note is an object {@code damaged/INO} with two lines: the location, and a description. Thread-safe.
  */
 public final class DamageNotes {
-    /** The note about the catalog has this number, which no inode has. */
+    /** The number used for the note about a damaged catalog. No inode has this number. */
     public static final long CATALOG = 0;
 
-    /** A process writes no more: a lost disk would make millions. */
+    /** The most notes that one process writes. A lost disk would otherwise cause millions. */
     public static final int MAX_NOTES = 1000;
 
     private static final String FOLDER = "damaged/";
@@ -29,9 +29,9 @@ public final class DamageNotes {
     private volatile @Nullable Note last;
 
     /**
-     * One damaged copy.
+     * A note about one damaged copy.
      *
-     * @param place as {@link CopyLocation#toString}
+     * @param place the location of the copy, as {@link CopyLocation#toString} writes it
      * @param text the file's path, and what is wrong
      */
     public record Note(long ino, String place, String text) {}
@@ -44,7 +44,7 @@ public final class DamageNotes {
         return FOLDER + Long.toUnsignedString(ino);
     }
 
-    /** Does nothing in a store that cannot be written: the caller reports the damage anyway. */
+    /** Writes a note. Does nothing if the store cannot be written, because the caller reports the damage anyway. */
     public void add(Note note) {
         if (written.size() >= MAX_NOTES || note.equals(last)) {
             return;
@@ -54,7 +54,7 @@ public final class DamageNotes {
             written.add(note.ino);
             last = note;
         } catch (IOException e) {
-            // see above
+            // The caller reports the damage anyway.
         }
     }
 
@@ -64,7 +64,7 @@ public final class DamageNotes {
         last = null;
     }
 
-    /** The inode numbers that have notes, ascending. */
+    /** Returns the inode numbers that have notes, in ascending order. */
     public SortedSet<Long> inos() throws IOException {
         SortedSet<Long> inos = new TreeSet<>();
         storage.forEach(FOLDER, object -> {
@@ -77,7 +77,7 @@ public final class DamageNotes {
         return inos;
     }
 
-    /** Null if there is none. */
+    /** Returns the note for an inode, or null if there is none. */
     public @Nullable Note get(long ino) throws IOException {
         try {
             String[] lines = NameText.decode(storage.get(name(ino))).split("\n", 3);

@@ -2,7 +2,7 @@ package org.scoutfs.archive.store;
 
 import org.scoutfs.archive.storage.ObjectException;
 
-/** An object is missing or is not what its name says. Nothing but a repair of the store helps: repeating does not. */
+/** An object is missing, or its contents do not match its name. Retrying does not help: the store needs a repair. */
 public sealed class DamagedObjectException extends ObjectException permits MissingObjectException {
     private static final long serialVersionUID = 1L;
 

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The blocks of 4 KiB in a part that are not all zeros. An object of the form {@link ObjectFooter.Form#BLOCKS} has a
- * part as it is, or in the following way if that is shorter:
+ * The blocks of 4 KiB in a part that are not all zeros. An object of the form {@link ObjectFooter.Form#BLOCKS} stores a
+ * part unchanged, or in the following way if that is shorter:
  *
  * <pre>
  * blocks            those with data, one behind the other; the last block of a file may be short
@@ -23,10 +23,14 @@ final class DataBlocks {
     private final MemorySegment part;
     private final BitSet map;
 
-    /** Receives blocks that follow each other. */
+    /** Receives a run of consecutive blocks that hold data. */
     @FunctionalInterface
     interface RunVisitor {
-        /** @param offset where the run begins in the part */
+        /**
+         * Is called once for each run.
+         *
+         * @param offset where the run begins in the part
+         */
         void visit(MemorySegment run, long offset) throws IOException;
     }
 
@@ -70,9 +74,9 @@ final class DataBlocks {
     }
 
     /**
-     * Moves the blocks at the beginning of a buffer to their places, and puts zeros between them.
+     * Decodes a stored part in its buffer: moves the blocks to their offsets, and fills the gaps with zeros.
      *
-     * @param part has the length of the whole part, and begins with the blocks and their map
+     * @param part has the length of the whole part, and begins with the stored blocks and their map
      * @return false if the map does not fit the number of stored bytes
      */
     static boolean expand(MemorySegment part, long storedBytes) {

@@ -6,11 +6,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 of the parts of an object and of its table. */
+/** Computes the SHA-256 digests of the parts of an object and of its table. */
 public final class Digests {
     static final int BYTES = 32;
 
-    /** That of {@link ArchiveStore#PART_BYTES} zeros, which is most of what a sparse file holds. */
+    /** The digest of {@link ArchiveStore#PART_BYTES} zeros. Most parts of a sparse file have it. */
     private static final byte[] ZEROS =
             HexFormat.of().parseHex("bb9f8df61474d25e71fa00722318cd387396ca1736605e1248821cc0de3d3af8");
 
@@ -30,7 +30,7 @@ public final class Digests {
         return digest.digest();
     }
 
-    /** Of a whole part of zeros. */
+    /** Returns the digest of a whole part of zeros. */
     static byte[] ofZeros() {
         return ZEROS.clone();
     }
@@ -43,7 +43,7 @@ public final class Digests {
         return HexFormat.of().formatHex(digest);
     }
 
-    /** Whether all of it is zero. */
+    /** Whether all bytes of the part are zero. */
     static boolean isZero(MemorySegment part) {
         long bytes = part.byteSize();
         long words = bytes & -Long.BYTES;

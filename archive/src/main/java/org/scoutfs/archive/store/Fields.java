@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** A small object of lines {@code NAME VALUE}, whose last line is their checksum. Unknown names are ignored. */
+/**
+ * The contents of a small control object: lines {@code NAME VALUE}, and a last line with their checksum. Readers ignore
+ * unknown names.
+ */
 public final class Fields {
     private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -18,11 +21,15 @@ public final class Fields {
         return this;
     }
 
-    /** @throws IllegalArgumentException if it is missing */
+    /**
+     * Returns the value of a field.
+     *
+     * @throws IllegalArgumentException if the field is missing
+     */
     public String text(String name) {
         String value = values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("it lacks " + name);
+            throw new IllegalArgumentException("it lacks the field " + name);
         }
         return value;
     }
@@ -35,7 +42,7 @@ public final class Fields {
         return Long.parseLong(text(name));
     }
 
-    /** As {@code NAME.0}, {@code NAME.1} and so on. */
+    /** Adds the elements of a list as the fields {@code NAME.0}, {@code NAME.1} and so on. */
     public Fields withList(String name, List<String> list) {
         for (int i = 0; i < list.size(); i++) {
             with(name + "." + i, list.get(i));
@@ -58,7 +65,11 @@ public final class Fields {
         return (text + lastLine(text.toString())).getBytes(UTF_8);
     }
 
-    /** @throws IllegalArgumentException if it is damaged */
+    /**
+     * Parses what {@link #encode} has written.
+     *
+     * @throws IllegalArgumentException if the checksum is wrong
+     */
     public static Fields decode(byte[] bytes) {
         String text = new String(bytes, UTF_8);
         String before = text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1);

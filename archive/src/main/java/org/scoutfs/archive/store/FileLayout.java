@@ -25,14 +25,14 @@ import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.libc.NameText;
 
 /**
- * The objects of stores of version 1 and 2: each is a file in a directory, with a name that holds the digest of its
- * table. All threads.
+ * The layout of stores of version 1 and 2: each object is a file in a directory, and its name contains the digest of
+ * its table. Thread-safe.
  */
 final class FileLayout implements Layout {
     /**
-     * From so many bytes of holes on an object leaves them out. Below, the digests of holes are not worth that agents
-     * before {@link StoreHeader#SPARSE} can no longer use the store, and that contents cannot be had without this
-     * program.
+     * An object leaves out the holes of a file if they total at least this many bytes. Below that, saving the digests
+     * of holes is not worth the price: agents that do not support {@link StoreHeader#SPARSE} can no longer use the
+     * store, and only this program can extract the contents.
      */
     static final long SPARSE_FROM_BYTES = 256L << 30;
 
@@ -48,8 +48,10 @@ final class FileLayout implements Layout {
     private final AtomicLong temporaries = new AtomicLong();
 
     /**
+     * Creates the layout of one store.
+     *
      * @param root the directory of the storage
-     * @param process names the temporary files of this process
+     * @param process becomes part of the names of this process's temporary files
      */
     FileLayout(
             ObjectStorage storage,
@@ -82,7 +84,7 @@ final class FileLayout implements Layout {
         return root.resolve("objects");
     }
 
-    /** Its name in the storage. */
+    /** Returns the name under which the storage keeps an object. */
     static String object(ObjectName name) {
         return LargeName.folder(name.ino()) + name;
     }
@@ -155,7 +157,7 @@ final class FileLayout implements Layout {
         try {
             return Files.getLastModifiedTime(path).toMillis();
         } catch (NoSuchFileException e) {
-            // pruned since it was listed; others may be there
+            // Prune has removed this object since it was listed. Other matches may still exist.
             return GONE;
         }
     }

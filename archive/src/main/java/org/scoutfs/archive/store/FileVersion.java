@@ -3,14 +3,15 @@ package org.scoutfs.archive.store;
 import org.scoutfs.format.Timespec;
 
 /**
- * Which contents of which file an object is to have.
+ * Describes the data version of a file that is to be written as an object.
  *
- * @param holeBytes about how much of them are holes
- * @param maxStoredBytes not less than the parts that are no holes
+ * @param holeBytes about how many bytes of the file are holes
+ * @param maxStoredBytes an upper bound for the total size of the parts that are not holes
  */
 public record FileVersion(long ino, long version, long size, long holeBytes, Timespec mtime, long maxStoredBytes) {
     /**
-     * From this size on, the length of an object decides the size of its parts in a bucket, and whether it is taken.
+     * From this file size on, the expected length of an object decides the size of its upload parts in a bucket, and
+     * whether the bucket accepts it.
      */
     public static final long HUGE_BYTES = 64L << 30;
 
@@ -18,12 +19,12 @@ public record FileVersion(long ino, long version, long size, long holeBytes, Tim
         this(ino, version, size, holeBytes, mtime, size);
     }
 
-    /** Returns about how many bytes are no holes. */
+    /** Returns about how many bytes of the file are not holes. */
     long dataBytes() {
         return size - Math.max(0, holeBytes);
     }
 
-    /** Describes the contents of an object that are to be written again under a name. */
+    /** Describes the contents of {@code source}, which are to be written again under the given name. */
     static FileVersion of(ObjectName name, StoredObject source) {
         return new FileVersion(
                 name.ino(), name.version(), source.size(), source.size() - source.dataBytes(), Timespec.ZERO);

@@ -1,6 +1,9 @@
 package org.scoutfs.archive.store;
 
-/** An object is missing because prune has {@linkplain GivenUpObjects given it up}. The store has not failed. */
+/**
+ * An object is missing because prune has {@linkplain GivenUpObjects given it up} to make room in a full store. The
+ * store has not failed.
+ */
 public final class GivenUpObjectException extends MissingObjectException {
     private static final long serialVersionUID = 1L;
 

@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * The objects that prune has removed from a full store although a state of the catalog may name them. Each has a note,
- * {@code catalog/given-up.NAME} with {@code =} for each slash. A note is empty and lies in a folder that exists
- * already, so it needs no block. All threads.
+ * Keeps track of the objects that prune has removed from a full store although a state of the catalog may refer to
+ * them. Each has a note, {@code catalog/given-up.NAME} with {@code =} for each slash. A note is empty and is in a
+ * folder that exists already, so it needs no free block. Thread-safe.
  */
 public final class GivenUpObjects {
     private static final String FOLDER = "catalog/";
@@ -24,7 +24,7 @@ public final class GivenUpObjects {
         return PREFIX + object.replace('/', '=');
     }
 
-    /** Is called before the object is removed. */
+    /** Writes the note for an object. Call it before the object is removed. */
     public void add(String object) throws IOException {
         storage.put(note(object), new byte[0]);
     }
@@ -41,7 +41,10 @@ public final class GivenUpObjects {
         return notes;
     }
 
-    /** Returns the failure for contents whose object is not in the storage, and that no list of moves leads on from. */
+    /**
+     * Returns the exception that explains why a copy is missing. Call it when the copy's object is not in the storage,
+     * and no list in {@code moved/} has a new location for it.
+     */
     public DamagedObjectException whyMissing(CopyLocation place) throws IOException {
         CopyLocation.Part part = place.in();
         String where = storage.location() + "/" + (part == null ? place.object() : part);
@@ -51,8 +54,8 @@ public final class GivenUpObjects {
         return new MissingObjectException(
                 where,
                 place.isInPack()
-                        ? ", and moved/ does not say where it went ('scoutfs archive verify --all --repair' searches"
-                                + " the other packs for it)"
+                        ? ", and no list in moved/ has a new location for it ('scoutfs archive verify --all"
+                                + " --repair' searches the other packs for it)"
                         : "");
     }
 }

@@ -6,16 +6,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of the object that a file has for itself in a store of version 3, 4 or 6:
- * {@code objects/HHH/LLL/INO.VERSION.SIZE.MTIME}. An upload goes on under it where a killed agent ended. It does not
- * identify contents: if an object of the name exists, the next one gets a suffix.
+ * The name of a storage object that holds a single file, in a store of version 3, 4 or 6:
+ * {@code objects/HHH/LLL/INO.VERSION.SIZE.MTIME}. The name is predictable, so the upload of a killed agent can be
+ * resumed. It does not identify contents: if an object of that name exists, the next one gets a suffix.
  *
- * @param ino unsigned
- * @param version unsigned
- * @param tag size and time of modification
+ * @param ino the inode number, unsigned
+ * @param version the data version, unsigned
+ * @param tag the file's size and modification time
  */
 public record LargeName(long ino, long version, String tag) {
-    /** How all of them begin. */
+    /** The prefix of all such names. */
     public static final String PREFIX = "objects/";
 
     private static final Pattern FORM =
@@ -33,7 +33,7 @@ public record LargeName(long ino, long version, String tag) {
                         file.mtime().nanos()));
     }
 
-    /** Null if it is none. */
+    /** Parses the name of a storage object. Returns null if it does not have this form. */
     public static @Nullable LargeName parse(String text) {
         Matcher m = FORM.matcher(text);
         try {
@@ -45,7 +45,7 @@ public record LargeName(long ino, long version, String tag) {
         }
     }
 
-    /** The part of all names that the files of a group of inodes share. */
+    /** Returns the folder for the objects of an inode, which it shares with the other inodes of its group. */
     static String folder(long ino) {
         return PREFIX + ObjectName.folder(ino) + "/";
     }

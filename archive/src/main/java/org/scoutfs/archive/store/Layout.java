@@ -4,46 +4,53 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
-/** How the contents of files are arranged in a storage. All threads. */
+/** Decides how the contents of files are arranged in a storage. Thread-safe. */
 public interface Layout {
-    /** The extended attribute in which files say where they are. */
+    /** Returns the name of the extended attribute that holds a file's record for this store. */
     String recordName();
 
-    /** Whether an object may be written again under the name of one that is there. */
+    /** Whether an object may be written again under the name of an existing one. */
     default boolean reusesNames() {
         return false;
     }
 
-    /** Begins an object of its own for a file. */
+    /** Starts writing a file as a separate object, outside any pack. */
     ObjectWriter write(FileVersion file) throws IOException;
 
     /**
-     * Writes an object of its own again, so that the records that name it are true again.
+     * Writes a damaged or missing object outside a pack again, so that the records that refer to it are valid again.
      *
-     * @param source has the same contents
-     * @return false if that cannot be done
+     * @param source a sound copy of the same contents
+     * @return false if the object cannot be written again
      */
     default boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
         return false;
     }
 
-    /** Reads nothing yet, or throws {@link DamagedObjectException} if the object is missing. */
+    /** Opens an object without reading it yet. May throw {@link DamagedObjectException} if the object is missing. */
     ObjectBytes open(CopyLocation place) throws IOException;
 
-    /** As {@link #open}, with the table from a copy that needs no restore where there is one. */
+    /**
+     * Opens an object like {@link #open}, but takes its table from the separate copy if there is one. That copy is
+     * never cold.
+     */
     default ObjectBytes openTable(CopyLocation place) throws IOException {
         return open(place);
     }
 
     /**
-     * The object of the storage that has these contents now.
+     * Returns the metadata of the storage object that now holds a copy.
      *
-     * @throws DamagedObjectException if it is missing, or is not what was written as far as that shows without reading
-     * @throws RewrittenObjectException if it is cold and has another checksum
+     * @throws DamagedObjectException if the object is missing, or its metadata shows that it is not what was written
+     * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
     ObjectStorage.Info inspect(CopyLocation place) throws IOException;
 
-    /** @throws org.scoutfs.archive.storage.RejectedObjectException if its medium is not to have the only copy */
+    /**
+     * Checks that the medium that holds a copy is reliable.
+     *
+     * @throws org.scoutfs.archive.storage.RejectedObjectException if the medium must not hold the only copy of a file
+     */
     default void requireTrusted(CopyLocation place) throws IOException {}
 
     /** Whether the contents are on media that only the agent with the drives can read and write. */
@@ -56,28 +63,36 @@ public interface Layout {
         return "";
     }
 
-    /** Returns the state of the medium with some contents, as the store has it now. */
+    /** Returns how reliable the medium that holds a copy is, according to the store's current control data. */
     default MediumState mediumState(CopyLocation place) throws IOException {
         return MediumState.TRUSTED;
     }
 
-    /** Returns which media were not read within some time, as a phrase; empty if there are none. */
+    /**
+     * Returns a phrase that names the media that were not read within {@code maxAgeSeconds}; empty if there are none.
+     */
     default String unreadMedia(long maxAgeSeconds, long nowSeconds) throws IOException {
         return "";
     }
 
-    /** As {@link #open}, for contents that no file of the volume names, so that staging cannot load them. */
+    /**
+     * Opens a copy like {@link #open}, but one that no file of the volume refers to any more, so that staging cannot
+     * load it.
+     */
     default ObjectBytes openEarlier(CopyLocation place) throws IOException {
         return open(place);
     }
 
-    /** Has contents loaded for {@link #openEarlier}. */
+    /** Requests that a copy is loaded from its medium, so that {@link #openEarlier} can read it. */
     default void loadEarlier(CopyLocation place) throws IOException {}
 
-    /** Drops what it remembers of the store, which another process may have changed. */
+    /** Drops cached data about the store, which another process may have changed. */
     default void forget() {}
 
-    /** The latest object with the number and version of a file, whatever its contents; null if there is none. */
+    /**
+     * Returns the latest copy with the given inode number and data version, whatever its contents; null if there is
+     * none.
+     */
     @Nullable
     CopyLocation search(long ino, long version) throws IOException;
 }

@@ -3,13 +3,17 @@ package org.scoutfs.archive.store;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * A kind of store whose layout is not in this package. It is found as a service. It may also implement the interfaces
- * by which other packages let a store do a job in its own way: see {@link ArchiveStore#way}.
+ * A kind of store whose layout is implemented outside this package, and is loaded as a service. It may also implement
+ * interfaces of other packages, to replace how they do a job for such a store: see {@link ArchiveStore#way}.
  */
 public interface LayoutKind {
-    /** Returns the version in the marks of such stores. */
+    /** Returns the store version in the headers of such stores. */
     int version();
 
-    /** @param control has all but the contents */
+    /**
+     * Opens the layout of one store.
+     *
+     * @param control the storage that has everything except the contents of files
+     */
     Layout open(ObjectStorage control, long storeId);
 }

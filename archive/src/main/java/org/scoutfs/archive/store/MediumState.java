@@ -1,11 +1,11 @@
 package org.scoutfs.archive.store;
 
-/** How far the medium with a copy can be relied on. The worst state comes last. */
+/** How reliable the medium that holds a copy is. The values are ordered from best to worst. */
 public enum MediumState {
     TRUSTED,
-    /** It has had read errors. */
+    /** The medium has had read errors. */
     SUSPECT,
-    /** It was not read since the store was rebuilt. */
+    /** The medium was not read since the store was rebuilt. */
     UNSEEN,
     LOST
 }

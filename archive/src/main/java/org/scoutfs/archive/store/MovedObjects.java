@@ -16,36 +16,39 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Where the objects of a pack went when prune wrote them into a fuller one: {@code moved/PACK}, lines of {@code OFFSET
- * NAME@OFFSET+BYTES}. It is durable before the pack is removed. So no record has to change, in the volume, in its
- * snapshots or in the catalog. A list that is lost or damaged can be made again from the indexes of the packs. All
- * threads.
+ * The lists that say where the copies in a pack went when prune moved them to a fuller pack. Each list is an object
+ * {@code moved/PACK} with lines {@code OFFSET NAME@OFFSET+BYTES}, and is durable before the old pack is removed. So no
+ * record has to change in the volume, its snapshots or the catalog. A lost or damaged list can be rebuilt from the
+ * indexes of the packs. Thread-safe.
  */
 public final class MovedObjects {
     public static final String PREFIX = "moved/";
 
-    /** An object moves only when half of its pack is dead or the pack is small; more hops are a loop. */
+    /**
+     * The most moves that are followed for one copy. A copy moves only when half of its pack is unused or the pack is
+     * small, so a longer chain must be a loop.
+     */
     public static final int MAX_HOPS = 1000;
 
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\S+)");
 
     private final ObjectStorage storage;
 
-    /** The list that was read last: neighbours in a pack are asked for together. */
+    /** Caches the list that was read last, because neighbours in a pack are usually requested together. */
     private volatile Map.Entry<String, Map<Long, CopyLocation.Part>> last = Map.entry("", Map.of());
 
     /**
-     * Some contents on their way through the lists.
+     * A copy whose moves are being followed.
      *
-     * @param named the place that a record has
-     * @param now the place to which the lists have led so far
+     * @param named the location that the file's record has
+     * @param now the location to which the lists have led so far
      */
     public record Located(CopyLocation named, CopyLocation now) {}
 
-    /** Does something with contents that are expected in one object of the storage. */
+    /** An operation on copies that are all expected in the same storage object. */
     @FunctionalInterface
     public interface Attempt {
-        /** Returns false if that object is missing. */
+        /** Runs the operation. Returns false if the storage object is missing. */
         boolean succeeds(List<Located> together) throws IOException;
     }
 
@@ -53,7 +56,11 @@ public final class MovedObjects {
         this.storage = storage;
     }
 
-    /** @param places by the offsets in the pack */
+    /**
+     * Writes the list of moves for a pack.
+     *
+     * @param places the new locations, by the old offsets in the pack
+     */
     public void write(String pack, SortedMap<Long, CopyLocation.Part> places) throws IOException {
         StringBuilder text = new StringBuilder();
         places.forEach(
@@ -62,7 +69,7 @@ public final class MovedObjects {
         forget();
     }
 
-    /** Is called when contents were not where they were sought: another process may repair the list. */
+    /** Drops the cached list. Call it when a copy was not found, because another process may repair the list. */
     void forget() {
         last = Map.entry("", Map.of());
     }
@@ -78,13 +85,16 @@ public final class MovedObjects {
         return true;
     }
 
-    /** Is called before the pack is removed: makes the list durable, and returns whether it reads back as expected. */
+    /**
+     * Makes the list of a pack durable, and returns whether it reads back as expected. Call it before the pack is
+     * removed.
+     */
     public boolean confirm(String pack, SortedMap<Long, CopyLocation.Part> expected) throws IOException {
         storage.makeDurable(PREFIX + pack);
         return read(pack).equals(expected);
     }
 
-    /** By the offsets in the pack; empty if nothing has moved. */
+    /** Returns the new locations of a pack's copies, by their old offsets; empty if nothing has moved. */
     public SortedMap<Long, CopyLocation.Part> read(String pack) throws IOException {
         SortedMap<Long, CopyLocation.Part> places = new TreeMap<>();
         try {
@@ -97,16 +107,16 @@ public final class MovedObjects {
                 }
             }
         } catch (NoSuchFileException e) {
-            // nothing has moved
+            // Without a list, nothing has moved.
         }
         return places;
     }
 
     /**
-     * Makes an attempt for each object that some places name. Where a pack is missing, it makes further ones for the
-     * packs that the contents have moved to.
+     * Runs {@code attempt} for each storage object that the locations refer to. If a pack is missing, runs it again for
+     * the packs to which its copies have moved.
      *
-     * @return the contents that are nowhere, each with the last place at which it was sought
+     * @return the copies that were not found, each with the last location that was tried
      */
     public List<Located> follow(Collection<CopyLocation> places, Attempt attempt) throws IOException {
         List<Located> lost = new ArrayList<>();

@@ -12,29 +12,29 @@ import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**
- * Makes an empty place the store of a volume.
+ * Creates a store for a volume in an empty place.
  *
- * @param id random
- * @param packs whether small files share objects
+ * @param id the random id of the new store
+ * @param packs whether small files are stored together in packs
  */
 public record NewStore(long id, long fsid, boolean packs) {
-    /** The object that makes a place a store. It is written last. */
+    /** The name of the header, the object that makes a place a store. It is written last. */
     public static final String MARK = StoreHeader.NAME;
 
-    /** A directory may be missing. */
+    /** Creates a store that has contents and control data in one place. Creates its directory if that is missing. */
     public void create(ObjectStorage storage) throws IOException {
         requireEmpty(storage);
         prepare(storage);
         mark("").write(storage);
     }
 
-    /** What a store knows of the drives for its contents. */
+    /** Writes the settings of a new tape store's drives into its control data. */
     @FunctionalInterface
     public interface DriveSettings {
         void write(ObjectStorage control) throws IOException;
     }
 
-    /** With the contents of files on tape. */
+    /** Creates a store that keeps the contents of files on tape. */
     public void create(ObjectStorage control, DriveSettings settings) throws IOException {
         requireEmpty(control);
         prepare(control);
@@ -42,7 +42,7 @@ public record NewStore(long id, long fsid, boolean packs) {
         new StoreHeader(StoreHeader.TAPE, id, fsid, List.of(), false, "").write(control);
     }
 
-    /** With the contents of files in another place than the control data. */
+    /** Creates a store that keeps the contents of files and the control data in separate places. */
     public void create(ObjectStorage control, ObjectStorage contents) throws IOException {
         Path one = control.directory();
         Path other = contents.directory();
@@ -50,7 +50,8 @@ public record NewStore(long id, long fsid, boolean packs) {
                 ? one.normalize().startsWith(other.normalize())
                         || other.normalize().startsWith(one.normalize())
                 : control.location().equals(contents.location())) {
-            throw new PlaceInUseException("the contents need a place outside of " + control.location());
+            throw new PlaceInUseException(
+                    "the place for the contents overlaps " + control.location() + ": choose a separate one");
         }
         requireEmpty(control);
         requireEmpty(contents);
@@ -65,15 +66,23 @@ public record NewStore(long id, long fsid, boolean packs) {
         return new StoreHeader(StoreHeader.CURRENT, id, fsid, List.of(), packs, contents);
     }
 
-    /** @throws IOException unless it is the mark of that tape store */
+    /**
+     * Checks that a text is the header of the tape store with the given id.
+     *
+     * @throws IOException if it is not
+     */
     public static void requireTapeMark(byte[] text, long id, String where) throws IOException {
         StoreHeader mark = StoreHeader.parse(PastedText.strip(PastedText.decode(text)), where);
         if (mark.version() != StoreHeader.TAPE || mark.id() != id) {
-            throw new IOException(where + " is that of another store");
+            throw new IOException(where + " is the header of another store");
         }
     }
 
-    /** @throws PlaceInUseException if it is not */
+    /**
+     * Checks that a place is empty.
+     *
+     * @throws PlaceInUseException if it is not
+     */
     public static void requireEmpty(ObjectStorage storage) throws IOException {
         Path root = storage.directory();
         if (root == null) {
@@ -98,7 +107,7 @@ public record NewStore(long id, long fsid, boolean packs) {
         }
     }
 
-    /** Makes the directories of a store. */
+    /** Creates the directories of a store. Does nothing for a bucket. */
     public static void prepare(ObjectStorage storage) throws IOException {
         Path root = storage.directory();
         if (root == null) {
@@ -112,7 +121,7 @@ public record NewStore(long id, long fsid, boolean packs) {
         try {
             StoreAccess.restrict(root);
         } catch (IOException e) {
-            // some file systems have no modes; exposure() reports it
+            // Some file systems have no permission bits. ArchiveStore.exposure() reports that.
         }
         DirectoryStorage.prepare(root);
         PrivateFiles.createDirectories(root.resolve(LargeName.PREFIX));

@@ -4,19 +4,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The bytes of one object while it is read. One thread, but those in a directory or a bucket also take reads of several
- * threads once the end has been read.
+ * Read access to the bytes of one object. Not thread-safe, except that objects in a directory or a bucket allow
+ * concurrent reads once their end has been read.
  */
 public interface ObjectBytes extends AutoCloseable {
-    /** For messages. */
+    /** Returns where the object is, for messages. */
     String where();
 
     long size() throws IOException;
 
-    /** Fills the buffer. @return false if the object ends before */
+    /**
+     * Fills the buffer with the bytes from an offset on.
+     *
+     * @return false if the object ends before the buffer is full
+     */
     boolean read(ByteBuffer to, long position) throws IOException;
 
-    /** @throws UnloadedException if reads of the contents would */
+    /**
+     * Checks that the contents can be read now.
+     *
+     * @throws UnloadedException if they are on a medium that is not in a drive
+     */
     default void requireLoaded() throws IOException {}
 
     @Override

@@ -10,23 +10,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>magic u64 @0   part_bytes u64 @8   size u64 @16   ino u64 @24   version u64 @32</pre>
  *
- * @param form how contents and table are laid out, told by the magic
- * @param size bytes of the file
+ * @param form how contents and table are laid out, as the magic says
+ * @param size the size of the file in bytes
  */
 record ObjectFooter(Form form, long size, long ino, long version) {
     static final int BYTES = 40;
 
     /** How an object is laid out. */
     enum Form {
-        /** Contents as the file has them, holes included; then a digest for each part. */
+        /** The contents as the file has them, holes included. A digest for each part follows. */
         FULL("SCOUTAR1", Digests.BYTES),
         /**
-         * Only parts that are no holes, one behind the other; then index and digest of each of them, and how many they
-         * are.
+         * Only the parts that are not holes, back to back. The number and digest of each of these parts follow, and
+         * then their count.
          */
         SPARSE("SCOUTAR2", Long.BYTES + Digests.BYTES),
 
-        /** As {@link #SPARSE}, but parts may be {@link DataBlocks}, so each entry also says where its part ends. */
+        /**
+         * Like {@link #SPARSE}, but a part may be stored as {@link DataBlocks}, so each entry also says where its part
+         * ends.
+         */
         BLOCKS("SCOUTAR3", Long.BYTES + Digests.BYTES + Long.BYTES);
 
         /** The length of an entry of the table. */
@@ -42,7 +45,7 @@ record ObjectFooter(Form form, long size, long ino, long version) {
         }
     }
 
-    /** Null if these bytes are no footer of an object of this version of a file. */
+    /** Parses a footer. Returns null if the bytes are not a footer for this inode number and data version. */
     static @Nullable ObjectFooter parse(byte[] bytes, long ino, long version) {
         ByteBuffer b = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         for (Form form : Form.values()) {
@@ -68,12 +71,12 @@ record ObjectFooter(Form form, long size, long ino, long version) {
                 .array();
     }
 
-    /** How many parts the file has, holes too. */
+    /** Returns the number of parts of the file, including holes. */
     long parts() {
         return size / ArchiveStore.PART_BYTES + (size % ArchiveStore.PART_BYTES == 0 ? 0 : 1);
     }
 
-    /** Bytes of a part: the last one may be shorter. */
+    /** Returns the size of a part. Only the last one may be shorter than a whole part. */
     long partBytes(long part) {
         return Math.min(ArchiveStore.PART_BYTES, size - part * ArchiveStore.PART_BYTES);
     }

@@ -6,16 +6,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of an object: {@code INO.VERSION.DIGEST}, two decimal numbers without a sign and 64 hexadecimal digits.
+ * The name of an object: {@code INO.VERSION.DIGEST}, two unsigned decimal numbers and 64 hexadecimal digits.
  *
- * @param ino inode number of the file; a volume that goes back or is restored uses it again
- * @param version its data version when it was copied
- * @param digest SHA-256 of the object's table, lower case
+ * @param ino the inode number of the file. A volume may reuse it after a restore or after going back to snapshots.
+ * @param version the file's data version when it was copied
+ * @param digest the SHA-256 of the object's table, in lower case
  */
 public record ObjectName(long ino, long version, String digest) {
     private static final int GROUP_BITS = 10;
 
-    /** Null if it is none. */
+    /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
         int version = text.indexOf('.') + 1;
         int digest = text.length() - 2 * Digests.BYTES;
@@ -39,7 +39,7 @@ public record ObjectName(long ino, long version, String digest) {
         }
     }
 
-    /** The folder below {@code objects} for the group of an inode. */
+    /** Returns the folder below {@code objects} for the group of 1024 inodes that an inode belongs to. */
     static Path folder(long ino) {
         long group = ino >>> GROUP_BITS;
         return Path.of(
@@ -47,7 +47,7 @@ public record ObjectName(long ino, long version, String digest) {
                 String.format(Locale.ROOT, "%03x", group & 0xfff));
     }
 
-    /** How the names of all objects of one version of a file begin. */
+    /** Returns the prefix that the names of all objects of one data version of a file share. */
     static String prefix(long ino, long version) {
         return Long.toUnsignedString(ino) + "." + Long.toUnsignedString(version) + ".";
     }
@@ -57,7 +57,7 @@ public record ObjectName(long ino, long version, String digest) {
         return prefix(ino, version) + digest;
     }
 
-    /** Whether these are the contents of a file of at most {@link PackWriter#FILE_BYTES}. */
+    /** Whether the given contents produce this name. Only for files of at most {@link PackWriter#FILE_BYTES}. */
     public boolean isOf(MemorySegment contents) {
         return equals(PackWriter.encode(this, contents).name());
     }

@@ -5,13 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.SequencedMap;
 
-/** The table of checksums at the end of an object, for a layout that keeps the checksums elsewhere. */
+/** Builds the table of checksums that would end an object, for a layout that keeps the checksums elsewhere. */
 public final class ObjectTable {
     private final byte[] bytes;
     private final ObjectName name;
 
     /**
-     * @param storedBytes of the parts that are no holes
+     * Builds the table from the checksums of a file's parts.
+     *
+     * @param storedBytes the total size of the parts that are not holes
      * @param sums the SHA-256 of each of these parts, by its number
      */
     public ObjectTable(long ino, long version, long size, long storedBytes, SequencedMap<Long, String> sums) {
@@ -40,7 +42,7 @@ public final class ObjectTable {
         return bytes.length;
     }
 
-    /** Fills a buffer from an offset of the table on. */
+    /** Fills a buffer with the bytes of the table, starting at an offset. */
     public void read(ByteBuffer to, int offset) {
         to.put(bytes, offset, to.remaining());
     }

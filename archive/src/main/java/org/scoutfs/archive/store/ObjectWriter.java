@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
-/** Writes one object. One thread. Closing it before {@link #finish} leaves nothing behind. */
+/** Writes one object, part by part. Closing it before {@link #finish} discards the object. Not thread-safe. */
 public final class ObjectWriter implements AutoCloseable {
-    /** So many parts of zeros are hashed between two checks whether to stop. */
+    /** The number of parts of zeros that are hashed between two checks for a stop request. */
     public static final int HOLE_STEP_PARTS = 64;
 
     private final FileVersion file;
@@ -21,7 +21,7 @@ public final class ObjectWriter implements AutoCloseable {
     private final Reserve reserve;
     private final ByteArrayOutputStream table = new ByteArrayOutputStream();
     private long size;
-    /** Bytes in the object so far. */
+    /** The length of the object so far, in bytes. */
     private long written;
 
     private boolean ended;
@@ -34,18 +34,21 @@ public final class ObjectWriter implements AutoCloseable {
         this.reserve = reserve;
     }
 
-    /** Has the {@link ContentsSum} computed. Before the first part. */
+    /** Makes the writer also compute the file's {@link ContentsSum}. Call it before the first part is added. */
     public void beginSum() {
         assert size == 0 : "a sum begins after " + size + " bytes";
         sum = new ContentsSum();
     }
 
-    /** Of what was added; empty without {@link #beginSum}. */
+    /** Returns the SHA-256 of the contents added so far; empty if {@link #beginSum} was not called. */
     public String sha256() {
         return sum == null ? "" : sum.text();
     }
 
-    /** Adds the next part: {@link ArchiveStore#PART_BYTES} of them, except for the last. Zeros take no room. */
+    /**
+     * Adds the next part of the file. Each part but the last has {@link ArchiveStore#PART_BYTES} bytes. A part of zeros
+     * is added as a hole.
+     */
     public void part(MemorySegment part) throws IOException {
         long bytes = part.byteSize();
         if (ended || bytes == 0 || bytes > ArchiveStore.PART_BYTES) {
@@ -91,7 +94,7 @@ public final class ObjectWriter implements AutoCloseable {
     /**
      * Adds all contents of another object.
      *
-     * @return false if it was told to stop
+     * @return false if {@code stop} ended the copy early
      */
     public boolean addAll(PartSource source, BooleanSupplier stop) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
@@ -113,7 +116,7 @@ public final class ObjectWriter implements AutoCloseable {
         }
     }
 
-    /** Adds zeros: whole parts, or all up to the end of the file. */
+    /** Adds a hole. It must consist of whole parts, or reach to the end of the file. */
     public void hole(long bytes) throws IOException {
         if (ended || bytes <= 0) {
             throw new IllegalArgumentException("a hole of " + bytes + " bytes");
@@ -148,13 +151,16 @@ public final class ObjectWriter implements AutoCloseable {
                 .array();
     }
 
-    /** Makes the object durable. */
+    /** Writes the table, makes the object durable, and returns its location. */
     public CopyLocation finish() throws IOException {
         byte[] end = endTable();
         return finish(name(end), end);
     }
 
-    /** As {@link #finish()}, but only if the object has a certain name. Returns whether it has. */
+    /**
+     * Finishes the object like {@link #finish()}, but only if its contents produce the given name. Returns whether they
+     * do.
+     */
     boolean finishAs(ObjectName name) throws IOException {
         byte[] end = endTable();
         boolean same = name(end).equals(name);

@@ -15,7 +15,8 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * What a pack holds. It follows the objects, little-endian; the last 48 bytes of a pack say how long it is.
+ * The index that lists the objects in a pack. It follows the objects, and is little-endian. The last 48 bytes of a pack
+ * say how long the index is.
  *
  * <pre>
  * entry, 64 bytes: ino u64 @0   version u64 @8   offset u64 @16   bytes u64 @24   digest @32
@@ -26,7 +27,7 @@ public final class PackIndex {
     static final int ENTRY_BYTES = 64;
     static final int END_BYTES = 48;
 
-    /** Enough for the index of a usual pack, so that it comes with one request. */
+    /** The number of bytes that are first read from the end of a pack. A usual index fits, so one request is enough. */
     private static final int READ_BYTES = 1 << 20;
 
     private static final long MAGIC = ByteBuffer.wrap("SCOUTPK1".getBytes(StandardCharsets.US_ASCII))
@@ -58,10 +59,11 @@ public final class PackIndex {
     }
 
     /**
-     * Reads what a pack holds, in the order of its bytes: from the copy of its index, else from the pack.
+     * Returns the locations of the copies in a pack, in the order of their offsets. Reads the separate copy of the
+     * pack's index if that is sound, otherwise the pack itself.
      *
-     * @throws DamagedObjectException if it has no sound index
-     * @throws org.scoutfs.archive.storage.ColdObjectException if it is cold and there is no sound copy
+     * @throws DamagedObjectException if there is no sound index
+     * @throws org.scoutfs.archive.storage.ColdObjectException if the pack is cold and its index has no sound copy
      */
     public static List<CopyLocation> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         TableCopy copy = TableCopy.read(storage, pack.name());
@@ -69,13 +71,13 @@ public final class PackIndex {
             try {
                 return decode(storage, pack, copy.table());
             } catch (DamagedObjectException e) {
-                // the pack has the same index
+                // The copy of the index is damaged, so read the index from the pack.
             }
         }
         return readFromPack(storage, pack);
     }
 
-    /** As {@link #read}, without the copy. */
+    /** Reads the index like {@link #read}, but always from the pack itself. */
     static List<CopyLocation> readFromPack(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         if (pack.cold()) {
             throw new ColdObjectException(pack.name(), 0, 0);
@@ -93,7 +95,7 @@ public final class PackIndex {
                         .order(ByteOrder.LITTLE_ENDIAN);
         long count = end.getLong(8);
         if (end.getLong(0) != MAGIC || count < 0 || count > (pack.bytes() - END_BYTES) / ENTRY_BYTES) {
-            throw damaged(storage, pack, "it does not end as a pack; it was cut or overwritten");
+            throw damaged(storage, pack, "it does not end with an index; it was cut short or overwritten");
         }
         int bytes = Math.toIntExact(count * ENTRY_BYTES);
         if (bytes + END_BYTES > tail.length) {

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Puts sound contents at places in a pack that are damaged or gone, so that the records which name those places are
- * true again. One thread.
+ * Writes sound contents to the damaged or missing locations of one pack, so that the records that refer to them are
+ * valid again. Not thread-safe.
  */
 final class PackRepair {
     private final ArchiveStore store;
@@ -20,7 +20,11 @@ final class PackRepair {
     /** The sound objects, by their offsets in the pack. */
     private final SortedMap<Long, PackWriter.Encoded> copies = new TreeMap<>();
 
-    /** @param sound by the places that records name, all of them in one pack */
+    /**
+     * Prepares the repair of one pack.
+     *
+     * @param sound the sound objects, by the locations that their records have, which must all be in one pack
+     */
     PackRepair(ArchiveStore store, Map<CopyLocation, PackWriter.Encoded> sound) {
         this.store = store;
         this.storage = store.storage();
@@ -36,7 +40,10 @@ final class PackRepair {
         });
     }
 
-    /** Returns false if the pack is gone, and an agent runs that would not find the contents in another one. */
+    /**
+     * Repairs the pack, or writes the copies into a new pack if it is gone. Returns false if it is gone, and an older
+     * agent is running that would not find the copies in another pack.
+     */
     boolean run(long nowSeconds) throws IOException {
         ObjectStorage.Info there = storage.info(pack);
         if (there != null) {
@@ -59,7 +66,10 @@ final class PackRepair {
         return true;
     }
 
-    /** Replaces the pack as a whole. One that was cut gets its length and its index back, if their copy is there. */
+    /**
+     * Writes the whole pack again, with the sound objects patched in. A truncated pack gets its length and its index
+     * back if the copy of the index exists.
+     */
     private void overwrite(ObjectStorage.Info there) throws IOException {
         SortedMap<Long, byte[]> patches = new TreeMap<>();
         copies.forEach((offset, copy) -> patches.put(offset, copy.bytes()));

@@ -10,8 +10,8 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Finds an object of a packed store by number and version alone, for an administrator who vouches for it. That hardly
- * ever happens, so nothing is kept for it: the packs are searched, the latest first.
+ * Finds a copy in a packed store by inode number and data version alone, for an administrator who vouches for it. This
+ * is so rare that no index is kept for it: the packs are searched, the latest first.
  */
 final class PackSearch {
     private final ObjectStorage storage;
@@ -22,7 +22,7 @@ final class PackSearch {
         this.layout = layout;
     }
 
-    /** The latest one. */
+    /** Returns the latest matching copy, or null if there is none. A copy outside a pack is preferred. */
     @Nullable
     CopyLocation find(long ino, long version) throws IOException {
         CopyLocation large = findLarge(ino, version);

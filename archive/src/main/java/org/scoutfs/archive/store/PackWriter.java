@@ -11,20 +11,20 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.format.Timespec;
 
 /**
- * Writes many small objects into one object of the storage, a pack. One thread, but for {@link #encode}. What was added
- * is there after {@link #finish}; closing it before leaves nothing behind.
+ * Writes many small objects into one storage object, a pack. The objects exist only after {@link #finish}; closing the
+ * writer before that discards them. Not thread-safe, except for {@link #encode}.
  */
 public final class PackWriter implements AutoCloseable {
-    /** How the names of all packs begin. What follows sorts them by time. */
+    /** The prefix of the names of all packs. The rest of a name sorts the packs by time. */
     public static final String PREFIX = "packs/";
 
-    /** A pack that has so many bytes is full. */
+    /** The size at which a pack is full. */
     public static final long FULL_BYTES = 64L << 20;
 
-    /** The largest file that is packed. */
+    /** The size of the largest file that goes into a pack. */
     public static final int FILE_BYTES = 1 << 20;
 
-    /** An index that is larger than that of a usual pack is read with a second request. */
+    /** The number of objects at which a pack is full. A larger index would need a second read request. */
     private static final int FULL_OBJECTS = 16_000;
 
     static final long MAX_BYTES = FULL_BYTES + 2L * FILE_BYTES + (long) FULL_OBJECTS * PackIndex.ENTRY_BYTES;
@@ -44,20 +44,23 @@ public final class PackWriter implements AutoCloseable {
     }
 
     /**
-     * An object that is ready to be added.
+     * An object that is ready to be added to a pack.
      *
-     * @param bytes of the object
+     * @param bytes the whole object: contents, digest and footer
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
     public record Encoded(ObjectName name, byte[] bytes) {
-        /** The {@link ContentsSum}, which is the only entry of its table. */
+        /** Returns the file's {@link ContentsSum}, which is the only entry of the object's table. */
         public String sha256() {
             int end = bytes.length - ObjectFooter.BYTES;
             return Digests.hex(Arrays.copyOfRange(bytes, end - Digests.BYTES, end));
         }
     }
 
-    /** Makes the object of a small file: contents, their digest, and the footer, as in every store. */
+    /**
+     * Builds the object of a small file: the contents, their digest, and the footer. The form is the same in every
+     * store.
+     */
     public static Encoded encode(FileVersion file, MemorySegment contents) {
         int size = (int) contents.byteSize();
         byte[] bytes = new byte[size + Digests.BYTES + ObjectFooter.BYTES];
@@ -70,12 +73,19 @@ public final class PackWriter implements AutoCloseable {
         return new Encoded(new ObjectName(file.ino(), file.version(), Digests.hex(table.digest())), bytes);
     }
 
-    /** As the other, for the inode and the version of a name. The result has that name only if the contents are its. */
+    /**
+     * Builds the object of a small file for the inode number and data version in {@code name}. The result has that name
+     * only if the contents are the right ones.
+     */
     public static Encoded encode(ObjectName name, MemorySegment contents) {
         return encode(new FileVersion(name.ino(), name.version(), contents.byteSize(), 0, Timespec.ZERO), contents);
     }
 
-    /** @return where it will be */
+    /**
+     * Appends an object to the pack.
+     *
+     * @return the location that the object has once the pack is finished
+     */
     public CopyLocation add(Encoded object) throws IOException {
         reserve.allow(object.bytes.length);
         upload.write(ByteBuffer.wrap(object.bytes));
@@ -93,7 +103,7 @@ public final class PackWriter implements AutoCloseable {
         return objects.size();
     }
 
-    /** Makes all of it durable. */
+    /** Appends the index, makes the pack durable, and writes the separate copy of the index. */
     public void finish() throws IOException {
         byte[] index = PackIndex.encode(objects);
         upload.write(ByteBuffer.wrap(index));

@@ -15,15 +15,21 @@ import org.scoutfs.archive.store.ObjectFooter.Form;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
- * The objects of stores of version 3, 4 and 6: small files may share a {@link PackWriter pack}, each other file has an
- * object of the storage for itself. The record of a file says where its object is. All threads.
+ * The layout of stores of version 3, 4 and 6: small files may share a {@link PackWriter pack}, and each other file has
+ * a storage object of its own. The record of a file says where its copy is. Thread-safe.
  */
 final class PackedLayout implements Layout {
     private static final int COPY_BYTES = 1 << 20;
 
-    /** The form {@link Form#BLOCKS} has to save so much, and half of the object: only this program can read it. */
+    /**
+     * The form {@link Form#BLOCKS} is used only if it saves at least this many bytes and half of the object, because
+     * only this program can read it.
+     */
     private static final long MIN_SAVED_BYTES = 1 << 20;
-    /** Ends the names of objects of that form, so that none takes the name of a lost object of another form. */
+    /**
+     * The suffix of the names of objects in the form {@link Form#BLOCKS}. It keeps them from taking the name of a lost
+     * object of another form.
+     */
     private static final String BLOCKS_SUFFIX = ".b";
 
     private final ObjectStorage storage;
@@ -33,7 +39,11 @@ final class PackedLayout implements Layout {
     private final VersionRaiser versions;
     private final Reserve reserve;
 
-    /** @param unique gives parts of names that never come again */
+    /**
+     * Creates the layout of one store.
+     *
+     * @param unique returns a suffix for object names that is never used twice
+     */
     PackedLayout(
             ObjectStorage storage,
             long storeId,
@@ -59,7 +69,8 @@ final class PackedLayout implements Layout {
         Form form = form(file);
         String suffix = form == Form.BLOCKS ? BLOCKS_SUFFIX : "";
         String name = LargeName.of(file).toString();
-        // An object of that name may have other contents, of another history, and prune may be about to remove it.
+        // An existing object of that name may have other contents, from another history, and prune may be about to
+        // remove it.
         if (storage.info(name + suffix) != null) {
             name += "-" + unique.get();
         }
@@ -71,7 +82,7 @@ final class PackedLayout implements Layout {
         return new ObjectWriter(file, form, target, reserve);
     }
 
-    /** A small file always has the form FULL, on which {@link ObjectName#isOf} relies. */
+    /** Chooses the form of a file's object. A small file always gets FULL, which {@link ObjectName#isOf} relies on. */
     private Form form(FileVersion file) throws IOException {
         Form plain = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
         long saved = (plain == Form.FULL ? file.size() : file.maxStoredBytes()) - file.dataBytes();
@@ -79,7 +90,10 @@ final class PackedLayout implements Layout {
         return savesMuch && versions.raiseTo(StoreHeader.BLOCKS) ? Form.BLOCKS : plain;
     }
 
-    /** A file may fill its holes while it is copied, so they are subtracted only where the size matters. */
+    /**
+     * Returns an upper bound for the length of a file's object. A program may fill the holes of a file while it is
+     * copied, so they are subtracted only for huge files, where the length matters.
+     */
     private static long maxBytes(FileVersion file, Form form) {
         long contents = form == Form.FULL || file.size() < FileVersion.HUGE_BYTES ? file.size() : file.maxStoredBytes();
         long parts = contents / ArchiveStore.PART_BYTES + 1;
@@ -102,7 +116,10 @@ final class PackedLayout implements Layout {
         }
     }
 
-    /** After an object was lost, a sound one with other contents may have got its name. A file may need that one. */
+    /**
+     * Whether a sound object with other contents now has the name in this location. This can happen after an object was
+     * lost, and a file may need the new object.
+     */
     private boolean hasOtherContents(CopyLocation place) throws IOException {
         ObjectStorage.Info there = storage.info(place.object());
         if (there == null) {
@@ -121,12 +138,12 @@ final class PackedLayout implements Layout {
         } catch (DamagedObjectException e) {
             return false;
         } catch (ColdObjectException e) {
-            // Only a read could show that it has not.
+            // A cold object cannot be read, so assume that it has other contents.
             return true;
         }
     }
 
-    /** Returns the place of an object of its own, with the name that its table gives it. */
+    /** Returns the location of an object outside a pack, with the name computed from the object's table. */
     CopyLocation identify(ObjectStorage.Info object, long ino, long version) throws IOException {
         CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
         return new CopyLocation(
@@ -168,7 +185,7 @@ final class PackedLayout implements Layout {
         ObjectStorage.Info info = found.getFirst();
         long end = part.offset() + part.bytes();
         if (part.isInPack() ? info.bytes() < end : info.bytes() != end) {
-            throw damaged(part, "has " + info.bytes() + " bytes: it was cut or overwritten");
+            throw damaged(part, "has " + info.bytes() + " bytes: it was cut short or overwritten");
         }
         TableCopy written = info.cold() ? TableCopy.read(storage, part.object()) : null;
         if (written != null && written.bytes() != info.bytes()) {
@@ -181,14 +198,14 @@ final class PackedLayout implements Layout {
         return info;
     }
 
-    /** Does something with the object of one place. */
+    /** An operation on the range of a storage object that holds one copy. */
     @FunctionalInterface
     private interface Attempt {
-        /** Returns false if the object is missing. */
+        /** Runs the operation. Returns false if the storage object is missing. */
         boolean succeeds(CopyLocation.Part part) throws IOException;
     }
 
-    /** Returns the place at which the attempt has succeeded. */
+    /** Runs an attempt on a copy, following its moves to other packs. Returns the location at which it succeeded. */
     private CopyLocation follow(CopyLocation place, Attempt attempt) throws IOException {
         CopyLocation[] last = {place};
         List<MovedObjects.Located> lost = moved.follow(List.of(place), together -> {
@@ -249,7 +266,10 @@ final class PackedLayout implements Layout {
         }
     }
 
-    /** The end of an object has its table. It is read first, and kept: a small file comes with one request. */
+    /**
+     * Reads one copy. The end of the object, which has its table, is read first and cached, so a small file needs only
+     * one request.
+     */
     private final class Contents implements ObjectBytes {
         private static final int END_BYTES = 64 << 10;
 
@@ -306,14 +326,14 @@ final class PackedLayout implements Layout {
                 } catch (NoSuchFileException e) {
                     return false;
                 } catch (EOFException e) {
-                    throw damaged(now, "was cut: " + e.getMessage());
+                    throw damaged(now, "was cut short: " + e.getMessage());
                 }
             }));
         }
 
         @Override
         public void close() {
-            // nothing is open between two reads
+            // Nothing stays open between two reads.
         }
     }
 }

@@ -5,18 +5,21 @@ import java.lang.foreign.MemorySegment;
 
 /** The contents of a file in parts of {@link ArchiveStore#PART_BYTES}, each of which is verified when it is read. */
 public interface PartSource {
-    /** Returns the bytes of the contents. */
+    /** Returns the size of the contents in bytes. */
     long size();
 
-    /** Returns the number that would follow that of the last part. */
+    /** Returns the number of parts, which is one more than the number of the last part. */
     long endPart();
 
-    /** Returns the first part at or after one, counted from 0, that is no hole; {@link #endPart} if there is none. */
+    /**
+     * Returns the first part at or after {@code part} that is not a hole, or {@link #endPart} if there is none. Parts
+     * are counted from 0.
+     */
     long nextStored(long part);
 
     /**
-     * Announces that the caller will go on from each part that it reads to the stored parts after it, up to an end
-     * which is not among them. These are then fetched ahead. It holds until the next announcement.
+     * Announces that the caller will read the stored parts in order, up to but not including {@code endPart}, so that
+     * they can be fetched ahead. The announcement is valid until the next one.
      */
     default void expect(long endPart) {}
 

@@ -5,23 +5,28 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
-/** What the table behind the contents of an object says of the parts that are no holes. Parts are counted from 0. */
+/**
+ * The parsed table at the end of an object. It describes the stored parts, which are those that are not holes. Parts
+ * are counted from 0.
+ */
 sealed interface PartTable {
-    /** The first such part at or after a part; the number of all parts if there is none. */
+    /** Returns the first stored part at or after {@code part}, or the number of all parts if there is none. */
     long next(long part);
 
-    /** Where such a part begins in the object. */
+    /** Returns the offset in the object at which a stored part begins. */
     long position(long part);
 
-    /** Returns how many bytes such a part takes in the object, given how many it has in the file. */
+    /** Returns how many bytes a stored part takes in the object, given how many it has in the file. */
     default long storedBytes(long part, long partBytes) {
         return partBytes;
     }
 
-    /** Whether this is the digest of such a part. */
+    /** Whether the table has this digest for a stored part. */
     boolean matches(long part, byte[] digest);
 
-    /** One digest for each part. Whole parts of zeros are known by it and count as holes. */
+    /**
+     * A table with one digest for each part. A whole part of zeros is recognised by its digest and counts as a hole.
+     */
     record Full(byte[] table, long parts) implements PartTable {
         @Override
         public long next(long part) {
@@ -48,7 +53,7 @@ sealed interface PartTable {
     }
 
     /**
-     * Sorted entries of those parts alone.
+     * A table with entries only for the stored parts, sorted by part number.
      *
      * <pre>entry, little-endian: part u64 @0   digest @8   only in the form BLOCKS: end in the object u64 @40</pre>
      */
@@ -68,7 +73,7 @@ sealed interface PartTable {
             return entry == 0 ? 0 : number(entry * form.entryBytes - Long.BYTES);
         }
 
-        /** The entry of the first such part at or after a part. */
+        /** Returns the index of the entry for the first stored part at or after {@code part}. */
         private int entry(long part) {
             int from = 0;
             int to = count;

@@ -2,7 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 
-/** Something is already where a new store was to be. */
+/** The place for a new store is not empty, or overlaps the store's other place. */
 public final class PlaceInUseException extends IOException {
     private static final long serialVersionUID = 1;
 

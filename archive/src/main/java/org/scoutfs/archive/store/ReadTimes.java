@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * When verification has last found each copy sound. There is one list for each pack and one for each folder of other
- * objects, {@code verified/PACK} and {@code verified/FOLDER}, with lines {@code INO DIGEST READ COMPARED}. So copies
- * that are read together are noted together, and the volume is not written. Of two processes that write a list at once,
- * one loses its times. One thread.
+ * Keeps the times at which verification last found each copy sound. There is one list for each pack and one for each
+ * folder of other objects, {@code verified/PACK} and {@code verified/FOLDER}, with lines {@code INO DIGEST READ
+ * COMPARED}. So copies that are read together are noted together, and nothing is written to the volume. If two
+ * processes write a list at once, one loses its times. Not thread-safe.
  */
 public final class ReadTimes {
     public static final String PREFIX = "verified/";
@@ -30,15 +30,15 @@ public final class ReadTimes {
     private int unwrittenCopies;
 
     /**
-     * Unix times; 0 for never.
+     * When a copy was last verified, as Unix times; 0 for never.
      *
-     * @param readSeconds when all of its bytes were read
-     * @param comparedSeconds when it was cold, and its length and the server's checksum were compared
+     * @param readSeconds when all of its bytes were last read
+     * @param comparedSeconds when the length and the server's checksum of the cold copy were last compared
      */
     public record Times(long readSeconds, long comparedSeconds) {
         public static final Times NEVER = new Times(0, 0);
 
-        /** Without those before a moment. */
+        /** Returns these times, with each one that is before {@code seconds} replaced by 0 (never). */
         public Times since(long seconds) {
             return new Times(readSeconds < seconds ? 0 : readSeconds, comparedSeconds < seconds ? 0 : comparedSeconds);
         }
@@ -72,7 +72,7 @@ public final class ReadTimes {
         return place.name().digest().substring(0, DIGEST_DIGITS);
     }
 
-    /** Is kept in memory until {@link #write}. */
+    /** Notes the times of a copy. They stay in memory until {@link #write} is called. */
     public void add(CopyLocation place, Times times) {
         unwritten
                 .computeIfAbsent(list(place), _ -> new TreeMap<>())
@@ -84,7 +84,7 @@ public final class ReadTimes {
         return unwrittenCopies;
     }
 
-    /** If it fails, the times that were added are lost. */
+    /** Merges the added times into the lists in the store. If that fails, the added times are lost. */
     public void write() throws IOException {
         try {
             for (Map.Entry<String, Map<Long, Entry>> list : unwritten.entrySet()) {
@@ -102,7 +102,9 @@ public final class ReadTimes {
         }
     }
 
-    /** As it was written. */
+    /**
+     * Returns the times of a copy that are saved in the store. Times that were added but not yet written do not count.
+     */
     public Times of(CopyLocation place) throws IOException {
         String name = list(place);
         Map<Long, Entry> list = cached.get(name);
@@ -115,7 +117,7 @@ public final class ReadTimes {
         return entry != null && entry.digest.equals(digest(place)) ? entry.times : Times.NEVER;
     }
 
-    /** Without damaged lines. */
+    /** Reads one list from the store, skipping damaged lines. */
     private Map<Long, Entry> read(String name) throws IOException {
         Map<Long, Entry> list = new TreeMap<>();
         try {
@@ -129,7 +131,7 @@ public final class ReadTimes {
                                     line.group(2),
                                     new Times(Long.parseLong(line.group(3)), Long.parseLong(line.group(4))))));
         } catch (NoSuchFileException e) {
-            // none was verified yet
+            // No copy of this list was verified yet.
         }
         return list;
     }

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * When files were staged, or when programs have read them, so that they are not released soon. Each agent remembers the
- * latest {@link #MOST} of its own, and shares them through the store: {@code uses/AGENT} and {@code reads/AGENT}, lines
- * of an inode number and a Unix time. All threads.
+ * Remembers when files were staged or read by programs, so that they are not released soon. Each agent keeps its latest
+ * {@link #MOST} entries and shares them through the store, in {@code uses/AGENT} and {@code reads/AGENT}. Each line has
+ * an inode number and a Unix time. Thread-safe.
  */
 public final class RecentUses {
     static final int MOST = 100_000;
 
-    /** The name under which commands save theirs. */
+    /** The name under which commands, as opposed to agents, save their list. */
     private static final String COMMANDS = "commands";
 
     private static final Pattern LINE = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
@@ -57,7 +57,7 @@ public final class RecentUses {
         changed = true;
     }
 
-    /** Unix time; 0 if none is known. */
+    /** Returns the Unix time of a file's last use, or 0 if none is known. */
     public synchronized long last(long ino) {
         return Math.max(own.getOrDefault(ino, 0L), others.getOrDefault(ino, 0L));
     }
@@ -66,7 +66,10 @@ public final class RecentUses {
         return changed;
     }
 
-    /** For a command that has staged files and ends. */
+    /**
+     * Merges this process's entries into the list that all commands share. A command that has staged files calls it
+     * before it ends.
+     */
     public void saveOfCommand() throws IOException {
         if (isChanged()) {
             merge(List.of(COMMANDS));
@@ -74,7 +77,7 @@ public final class RecentUses {
         }
     }
 
-    /** Keeps the times of former agents under the name of this one. */
+    /** Merges the lists of former agents into the list of {@code agent}, and deletes them. */
     void takeOver(List<String> former, String agent) throws IOException {
         merge(former);
         save(agent);
@@ -118,12 +121,12 @@ public final class RecentUses {
         }
     }
 
-    /** Reads what other agents have saved, and what this one did before it was started. */
+    /** Loads the lists that other agents have saved, and the list that this agent saved before it was restarted. */
     public void load() throws IOException {
         load(Long.MIN_VALUE);
     }
 
-    /** As the other, without the lists that were last written before a time. */
+    /** Loads the saved lists, except those that were last written before {@code sinceSeconds}. */
     void load(long sinceSeconds) throws IOException {
         Map<Long, Long> saved = new HashMap<>();
         storage.forEach(folder, object -> {
@@ -144,7 +147,7 @@ public final class RecentUses {
                     .forEach(line -> into.merge(
                             Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2)), Math::max));
         } catch (NoSuchFileException e) {
-            // that agent has staged nothing
+            // That agent has saved no list.
         }
     }
 }

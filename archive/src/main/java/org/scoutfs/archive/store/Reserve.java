@@ -9,38 +9,41 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.cli.value.ByteSizes;
 
 /**
- * The last room in the file system of a directory store, which contents must leave to control data. Prune frees the
- * copy of a removed file only after a state of the catalog without that file, so a full store needs room for that
- * state. All threads.
+ * The last free space in the file system of a directory store, which is kept for control data and which contents must
+ * not use. Prune frees the copy of a removed file only after a state of the catalog without that file was written, so a
+ * full store needs room for that state. Thread-safe.
  */
 final class Reserve {
-    /** Keeps nothing: a bucket does not tell how much room it has. */
+    /** A reserve that keeps no space. Buckets use it, because they do not report their free space. */
     static final Reserve NONE = new Reserve("", () -> new Room(0, 0));
 
     private static final int SHARE = 32;
     private static final long MAX_BYTES = 256L << 20;
-    /** The file system is asked again after so many bytes at most: on NFS each question is a request. */
+    /**
+     * The most bytes that are written before the free space is checked again. On NFS each check is a network request.
+     */
     private static final long MAX_UNCHECKED_BYTES = 64L << 20;
 
     private final String location;
     private final Gauge gauge;
     private final AtomicLong uncheckedBytes = new AtomicLong();
 
-    /** What a file system says of its space. */
+    /** The total and free space that a file system reports. */
     record Room(long totalBytes, long freeBytes) {
         private long reservedBytes() {
             return Math.min(totalBytes / SHARE, MAX_BYTES);
         }
 
         /**
-         * If nothing is said to be free, the write decides: some file systems always say so, and take it all the same.
+         * Returns how many bytes contents may still take. If the file system reports no free space, returns no limit
+         * and lets the write decide: some file systems always report 0 and still accept writes.
          */
         private long forContentsBytes() {
             return freeBytes == 0 ? Long.MAX_VALUE : freeBytes - reservedBytes();
         }
     }
 
-    /** Asks the file system. */
+    /** Reads the total and free space of the file system. */
     @FunctionalInterface
     interface Gauge {
         Room read() throws IOException;
@@ -51,7 +54,11 @@ final class Reserve {
         this.gauge = gauge;
     }
 
-    /** @param contents the storage that has the contents of a store */
+    /**
+     * Returns the reserve for a store, or {@link #NONE} if its contents are not in a directory.
+     *
+     * @param contents the storage that has the contents of the store
+     */
     static Reserve of(ObjectStorage contents) {
         Path root = contents.directory();
         return root == null
@@ -66,20 +73,20 @@ final class Reserve {
         try {
             return gauge.read();
         } catch (IOException e) {
-            // If the store is away, the write fails and says so.
+            // If the store is unavailable, the write itself fails and reports that.
             return new Room(0, 0);
         }
     }
 
-    /** Whether contents have taken all the room that they may. */
+    /** Whether only the reserve is left, so that no more contents fit. */
     boolean isReached() {
         return room().forContentsBytes() < DataBlocks.BLOCK_BYTES;
     }
 
     /**
-     * Is called before contents are written.
+     * Checks that there is room for contents of the given size. Call it before they are written.
      *
-     * @throws IOException if they would take some of the reserve
+     * @throws IOException if they would use part of the reserve
      */
     void allow(long bytes) throws IOException {
         // A small object takes a whole block.
@@ -93,7 +100,7 @@ final class Reserve {
                     + " of " + location
                     + " are kept for its catalog; run 'scoutfs archive prune', or enlarge the store");
         }
-        // Only half, since control data and other processes take room, too.
+        // Check again after half of the room is used, because control data and other processes take room, too.
         uncheckedBytes.set(Math.min((room.forContentsBytes() - needed) / 2, MAX_UNCHECKED_BYTES));
     }
 }

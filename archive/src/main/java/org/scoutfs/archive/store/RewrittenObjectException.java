@@ -3,9 +3,9 @@ package org.scoutfs.archive.store;
 import org.scoutfs.archive.storage.ObjectException;
 
 /**
- * A cold object has the length with which it was written, but another checksum of the server. A copy into another class
- * or bucket changes that checksum, and so does damage: only a read tells which it was. Until then the object is not
- * damaged, and is not to be the only copy of a file.
+ * A cold object has the length with which it was written, but the server reports another checksum. Copying it to
+ * another storage class or bucket changes that checksum, and so does damage: only reading it shows which happened.
+ * Until then the object does not count as damaged, but must not be the only copy of a file.
  */
 public final class RewrittenObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;

@@ -18,25 +18,28 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Objects that are neighbours in a pack, and are read with one request. Only what is simple is done here: those that
- * are left out are for {@link ArchiveStore#open}, which also says what is wrong.
+ * A group of objects that are neighbours in a pack, and are read with one request. This class handles only the simple
+ * case and leaves out any object that it cannot read. The caller opens those with {@link ArchiveStore#open}, which
+ * reports what is wrong.
  *
- * @param places in the order of their bytes
+ * @param places the locations of the objects, in the order of their offsets
  */
 public record SmallObjects(List<CopyLocation> places) {
-    /** Of one request, with the gaps. */
+    /** The most bytes that one request reads, including the gaps between objects. */
     public static final int MAX_BYTES = 8 << 20;
 
-    /** To read so much that is not wanted costs less than another request. */
+    /**
+     * The largest gap between two objects of a group. Reading that many unwanted bytes costs less than another request.
+     */
     public static final int MAX_GAP_BYTES = 512 << 10;
 
     private static final int TABLE_BYTES = Digests.BYTES + ObjectFooter.BYTES;
 
-    /** The contents of a file, which were compared with their checksum. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** The contents of a file, verified against their checksum. */
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
     public record Contents(CopyLocation place, byte[] bytes) {}
 
-    /** Groups those of some places that are in packs, in the order of the store. */
+    /** Divides the locations that are in packs into groups, sorted by pack and offset. Other locations are left out. */
     public static List<SmallObjects> group(Collection<CopyLocation> places) {
         List<CopyLocation> packed = places.stream()
                 .filter(SmallObjects::isGrouped)
@@ -54,7 +57,7 @@ public record SmallObjects(List<CopyLocation> places) {
         return groups;
     }
 
-    /** Whether {@link #group} takes it. */
+    /** Whether {@link #group} includes this location: a small object in a pack. */
     public static boolean isGrouped(CopyLocation place) {
         return place.in() != null
                 && part(place).isInPack()
@@ -78,15 +81,15 @@ public record SmallObjects(List<CopyLocation> places) {
         return part(place).offset() + part(place).bytes();
     }
 
-    /** Returns the bytes of the request, with the gaps. */
+    /** Returns how many bytes the request for this group reads, including the gaps. */
     public long bytes() {
         return end(places.getLast()) - part(places.getFirst()).offset();
     }
 
     /**
-     * Reads them, also from where prune has moved them.
+     * Reads the objects of this group, also if prune has moved them to other packs.
      *
-     * @return the sound ones
+     * @return the contents of the objects that are sound; none if the pack is cold
      * @throws IOException if the store does not answer
      */
     public List<Contents> read(ArchiveStore store) throws IOException {
@@ -97,7 +100,11 @@ public record SmallObjects(List<CopyLocation> places) {
         }
     }
 
-    /** As {@link #read}. @throws ColdObjectException if the pack is cold; no restore is ordered */
+    /**
+     * Reads the objects like {@link #read}, but reports a cold pack.
+     *
+     * @throws ColdObjectException if the pack is cold; no restore is ordered
+     */
     public List<Contents> readWarm(ArchiveStore store) throws IOException {
         try {
             return readMoved(store);
@@ -134,10 +141,9 @@ public record SmallObjects(List<CopyLocation> places) {
     }
 
     /**
-     * Reads objects exactly where some places say, without following moves, and returns them in the order of the
-     * places.
+     * Reads the objects at exactly these locations, without following moves, and returns them in the same order.
      *
-     * @throws DamagedObjectException if one is not what its name says
+     * @throws DamagedObjectException if an object does not match its name
      */
     public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> places)
             throws IOException {

@@ -12,12 +12,15 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.transfer.StoreLink;
 
-/** Control data in one storage and contents in another, which may take nothing but cold objects. */
+/**
+ * A storage that keeps control data in one place and contents in another. The place for contents may be one that
+ * accepts only cold objects.
+ */
 final class SplitStorage implements ObjectStorage {
     private final ObjectStorage control;
     private final ObjectStorage contents;
 
-    /** Both are closed with this. */
+    /** Combines two storages. Closing this one closes both. */
     SplitStorage(ObjectStorage control, ObjectStorage contents) {
         this.control = control;
         this.contents = contents;
@@ -27,7 +30,7 @@ final class SplitStorage implements ObjectStorage {
         return ObjectStorage.isContents(name) ? contents : control;
     }
 
-    /** The directories among both. */
+    /** Returns the directories of the two storages. A storage that is a bucket has none. */
     List<Path> directories() {
         return Stream.of(control.directory(), contents.directory())
                 .filter(Objects::nonNull)

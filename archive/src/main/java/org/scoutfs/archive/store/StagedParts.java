@@ -9,14 +9,14 @@ import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
  * Remembers which parts of copies were downloaded for staging and found sound, so that a release soon afterwards need
- * not download them again. Processes share that as {@link RecentUses} in {@code staged/}, with a hash of place and part
- * in the role of the inode number. A directory is read back in any case, since that costs no traffic. All threads.
+ * not download them again. Processes share this as {@link RecentUses} in {@code staged/}, with a hash of location and
+ * part instead of the inode number. Only remote stores use it: reading a directory back costs no traffic. Thread-safe.
  */
 public final class StagedParts {
-    /** For so long a part counts as checked. */
+    /** How long a part counts as verified after it was staged. */
     public static final long TRUST_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
-    /** That is about 100 GiB of large files. */
+    /** The most parts that one process remembers: about 100 GiB of large files. */
     private static final int MAX_PARTS = 25_000;
 
     private static final long RELOAD_SECONDS = 30;
@@ -52,16 +52,19 @@ public final class StagedParts {
     }
 
     /**
-     * Whether a part was found sound lately, and its object has not been written since.
+     * Whether a part was found sound recently, and its object has not been written since.
      *
-     * @param object the one that has the copy now
+     * @param object the storage object that now holds the copy
      */
     public boolean isFresh(CopyLocation place, long part, ObjectStorage.Info object, long nowSeconds) {
         long seconds = remote && place.in() != null ? times.last(key(place, part)) : 0;
         return seconds > object.modifiedSeconds() && seconds <= nowSeconds && nowSeconds - seconds < TRUST_SECONDS;
     }
 
-    /** The digest stands for the inode, its version and its contents, and is as good as random. */
+    /**
+     * Returns the hash under which a part is remembered. It includes the digest, which covers the inode number, data
+     * version and contents, and is as good as random.
+     */
     private static long key(CopyLocation place, long part) {
         CopyLocation.Part in = Objects.requireNonNull(place.in());
         long where = (in.object().hashCode() * MIXER + in.offset()) * MIXER + part;

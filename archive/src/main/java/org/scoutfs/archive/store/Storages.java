@@ -14,16 +14,19 @@ import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
-/** Opens places: what a user names after {@code --store}, and what a volume remembers of its stores. */
+/**
+ * Opens storages and stores from the text of a place, as a user gives it with {@code --store} or as a volume remembers
+ * it.
+ */
 public final class Storages {
     private Storages() {}
 
     /**
-     * Writes nothing, and finds out with the first use whether it works.
+     * Opens the storage at a place. Writes nothing; only the first use shows whether the storage works.
      *
-     * @param store path of a directory, or the place of a {@link StorageKind}, such as {@code s3://BUCKET/PREFIX}
-     * @param options for remote places; an option in the place itself wins
-     * @param host lives longer
+     * @param store the path of a directory, or the place of a {@link StorageKind}, such as {@code s3://BUCKET/PREFIX}
+     * @param options the options for remote places; an option in the text of the place overrides them
+     * @param host must outlive the storage
      */
     public static ObjectStorage open(String store, StorageOptions options, Host host) throws IOException {
         if (isRemote(store)) {
@@ -36,8 +39,8 @@ public final class Storages {
     }
 
     /**
-     * Returns a text that opens the same storage in the same way on any host, without options. It has no credentials.
-     * The options of a later command apply where the text says nothing.
+     * Returns a text that opens the same storage in the same way on any host, with the options built in but without
+     * credentials. The options of a later command apply only where the text has none.
      */
     public static String fullPlace(String store, StorageOptions options) throws IOException {
         return isRemote(store)
@@ -45,7 +48,7 @@ public final class Storages {
                 : NameText.of(NameText.path(store).toAbsolutePath().normalize());
     }
 
-    /** Returns a remote place without its options and without a slash at its end, and a directory as it is. */
+    /** Returns a remote place without its options and trailing slashes. Returns a directory unchanged. */
     public static String withoutOptions(String place) {
         return isRemote(place) ? place.split("\\?", 2)[0].replaceFirst("(?<![:/])/+$", "") : place;
     }
@@ -65,12 +68,12 @@ public final class Storages {
         }
     }
 
-    /** As {@link ArchiveStore#openControl}, with the settings of the environment. */
+    /** Opens a store with {@link ArchiveStore#openControl}, using the S3 settings of the environment. */
     public static ArchiveStore openControl(String store, Host host) throws IOException {
         return openControl(store, new S3Options(), host);
     }
 
-    /** As {@link ArchiveStore#openControl}. */
+    /** Opens the control data of the store at a place, with {@link ArchiveStore#openControl}. */
     public static ArchiveStore openControl(String store, StorageOptions options, Host host) throws IOException {
         ObjectStorage storage = open(store, options, host);
         try {
@@ -81,27 +84,30 @@ public final class Storages {
         }
     }
 
-    /** How a store is called in messages and labels: directories as paths, so without a slash at the end. */
+    /** Returns a place as messages and labels show it. A directory has no trailing slash. */
     public static String shown(String store) {
         return isRemote(store) ? store : NameText.of(NameText.path(store));
     }
 
-    /** Whether a store can be looked for: its directory is there, or it is remote. */
+    /** Whether a store could be at this place: the directory exists, or the place is remote. */
     public static boolean hasPlace(String store) {
         return isRemote(store) || Files.isDirectory(NameText.path(store));
     }
 
-    /** Whether a directory has the mark of a store. */
+    /** Whether a directory has a store header. */
     public static boolean holdsStore(String directory) {
         return Files.exists(NameText.path(directory).resolve(StoreHeader.NAME));
     }
 
-    /** Whether the directory of a store is closed to this user. */
+    /** Whether the place is a directory that this user has no permission to enter. */
     public static boolean isForbidden(String store) {
         return !isRemote(store) && hasPlace(store) && !Files.isExecutable(NameText.path(store));
     }
 
-    /** Whether a place is no directory. One of an unknown kind is remote too, and cannot be opened. */
+    /**
+     * Whether a place is remote rather than a directory. A place with an unknown scheme counts as remote, but cannot be
+     * opened.
+     */
     public static boolean isRemote(String place) {
         return StorageKinds.hasScheme(place);
     }

@@ -14,7 +14,7 @@ import org.scoutfs.libc.NameText;
 
 /**
  * Keeps other users out of a store in a directory. Nothing in a directory can be reached without permission to search
- * it, so the modes of old objects do not matter and no walk is needed.
+ * it, so the modes of old objects do not matter, and the tree need not be walked.
  */
 final class StoreAccess {
     private static final List<String> FOLDERS =
@@ -22,7 +22,10 @@ final class StoreAccess {
 
     private StoreAccess() {}
 
-    /** Restricts the top, and the folders in it: these may be the agent's where the top is not. */
+    /**
+     * Restricts the top directory and the folders in it to their owner. The agent may own the folders even if it does
+     * not own the top directory.
+     */
     static void restrict(Path root) throws IOException {
         try {
             PrivateFiles.restrict(root.toRealPath());
@@ -35,7 +38,7 @@ final class StoreAccess {
         }
     }
 
-    /** For a user who is kept out. */
+    /** Returns the exception for a user who has no permission to access the store. */
     static IOException refused(String store, AccessDeniedException cause) {
         return new IOException(
                 "no permission for the store " + store
@@ -43,7 +46,7 @@ final class StoreAccess {
                 cause);
     }
 
-    /** Why other users get in; empty if they do not. */
+    /** Returns why other users can access the directory; empty if they cannot. */
     static String exposure(Path root) throws IOException {
         if (!PrivateFiles.isPrivate(root)) {
             return NameText.of(root) + " has the permissions "
@@ -55,7 +58,10 @@ final class StoreAccess {
                 : NameText.of(root) + " belongs to user " + Integer.toUnsignedString(owner);
     }
 
-    /** The owner of what agents have written last. That is not root where a server maps root to another user. */
+    /**
+     * Returns the user id that owns what agents have written last. It is not root if a file server maps root to another
+     * user.
+     */
     private static int writer(Path root) throws IOException {
         Path mark = root.resolve(StoreHeader.NAME);
         int writer = owner(Files.exists(mark) ? mark : root.resolve("tmp"));
@@ -69,7 +75,7 @@ final class StoreAccess {
                     latest = time;
                 }
             } catch (NoSuchFileException e) {
-                // removed meanwhile
+                // The status was removed after it was listed.
             }
         }
         return writer;

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the calls to the storage of one store, so that another thread can see whether they get on. All threads. */
+/**
+ * Counts the calls to the storage of one store, so that another thread can see whether they make progress. Thread-safe.
+ */
 public final class StoreActivity {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong ended = new AtomicLong();
@@ -15,7 +17,7 @@ public final class StoreActivity {
         T run() throws IOException;
     }
 
-    /** As {@link Call}, without a result. */
+    /** A call that may wait for the storage and has no result. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;

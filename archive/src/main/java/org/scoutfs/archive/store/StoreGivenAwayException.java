@@ -2,7 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 
-/** A store belongs to another volume now, which was restored from it. */
+/** The store no longer belongs to this volume: it was retired, or given to a volume that was restored from it. */
 public final class StoreGivenAwayException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -20,36 +20,39 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.cli.value.PastedText;
 
 /**
- * What the file {@code store} says, one line. A version that is not known is refused, also by an agent that runs
- * already: it reads the mark again before anything counts as damaged.
+ * The header of a store: the object {@code store}, which has one line. An unknown store version is refused, even by a
+ * running agent, which reads the header again before it treats anything as damaged.
  *
- * @param version what objects it may have
- * @param id random, of the store: records in files name it
- * @param fsid the volume whose files are in it
- * @param readers other volumes that may stage files from it, the latest ones last
- * @param packs whether small files share objects
- * @param contents where the contents of files are, as after {@code --store}; empty if they are here
+ * @param version the store version, which decides what kinds of objects the store may have
+ * @param id the random id of the store, by which the records of files refer to it
+ * @param fsid the volume that owns the store
+ * @param readers other volumes that may stage files from the store, the latest last
+ * @param packs whether small files are stored together in packs
+ * @param contents the separate place of the file contents, in the form of {@code --store}; empty if there is none
  */
 record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean packs, String contents) {
-    /** Objects with all their contents. */
+    /** Store version 1: each object has the whole contents of its file, holes included. */
     static final int FULL = 1;
 
-    /** Also objects without their holes. */
+    /** Store version 2: objects may leave out the holes of their files. */
     static final int SPARSE = 2;
 
-    /** Small files share objects, and the records of files say where. */
+    /** Store version 3: small files share packs, and the record of a file says where its copy is. */
     static final int PACKED = 3;
 
-    /** As version 3; objects may have {@link MovedObjects moved}, packs are optional, contents may be elsewhere. */
+    /**
+     * Store version 4, which new stores get. It extends version 3: copies may have {@link MovedObjects moved}, packs
+     * are optional, and contents may be in a separate place.
+     */
     static final int CURRENT = 4;
 
-    /** Contents are on cartridges. */
+    /** Store version 5: contents are on tape cartridges. */
     static final int TAPE = 5;
 
-    /** As version 4; objects may leave out blocks of zeros within parts. */
+    /** Store version 6. It extends version 4: objects may leave out blocks of zeros within parts. */
     static final int BLOCKS = 6;
 
-    /** Of drills, mostly forgotten ones. */
+    /** The most other volumes that may read this store. Most of them are forgotten volumes from test restores. */
     static final int MAX_READERS = 16;
 
     static final String NAME = "store";
@@ -63,7 +66,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         readers = List.copyOf(readers);
     }
 
-    /** Earlier releases read over what they do not know. */
+    /** Returns the line that is stored. Older versions of ScoutFS ignore the fields that they do not know. */
     String text() {
         HexFormat hex = HexFormat.of();
         return "scoutfs-archive " + version + " id=" + hex.toHexDigits(id) + " fsid=" + hex.toHexDigits(fsid)
@@ -96,7 +99,10 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
                 version, id, fsid, all.subList(Math.max(0, all.size() - MAX_READERS), all.size()), packs, contents);
     }
 
-    /** An empty object among the contents, by which their place is recognised without reading anything. */
+    /**
+     * Returns the name of an empty object among the contents. Its presence identifies their place without reading
+     * anything.
+     */
     String contentsMark() {
         return LargeName.PREFIX + "store-" + HexFormat.of().toHexDigits(id);
     }
@@ -114,7 +120,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         } catch (AccessDeniedException e) {
             throw StoreAccess.refused(storage.location(), e);
         } catch (ObjectException e) {
-            // without its mark the whole store is down
+            // If the header cannot be read, the whole store is down.
             throw new IOException(storage.location() + ": " + e.getMessage(), e);
         }
         return parse(text, storage.location() + "/" + NAME);
@@ -125,7 +131,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         boolean known = m.matches() && Integer.parseInt(m.group(1)) <= BLOCKS;
         if (!known || m.group(2) == null) {
             throw new IOException(where
-                    + " is not the mark of a store that this version knows"
+                    + " is not the mark of a store that this version of ScoutFS knows"
                     + (m.matches() && !known ? ": it is of version " + m.group(1) + ", use a newer scoutfs" : ""));
         }
         int version = Integer.parseInt(m.group(1));

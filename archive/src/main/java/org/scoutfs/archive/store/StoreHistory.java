@@ -28,10 +28,12 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * </pre>
  */
 public record StoreHistory(String token, String repair, List<Integer> begins, long checksSeq, StorePosition position) {
-    /** Stands for an object that cannot be read. No volume has its token. */
+    /** Stands for a {@code history} object that cannot be parsed. No volume has its token. */
     public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
 
-    /** The token of a store that was made anew from its cartridges, and was not used since. No volume has it. */
+    /**
+     * The token of a store that was rebuilt from its cartridges and has not been used since. No volume has this token.
+     */
     public static final String REBUILT = "rebuilt";
 
     public static final String NAME = "history";
@@ -52,17 +54,20 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
         this(token, repair, begins, 0, position);
     }
 
-    /** States of the catalog with a lower number are of earlier histories. */
+    /** Returns the number of the first state of the current history. Lower numbers belong to earlier histories. */
     public int firstState() {
         return begins.isEmpty() ? 0 : begins.getLast();
     }
 
-    /** Whether two states of the catalog are of one history: only then does an inode number mean one file in both. */
+    /**
+     * Whether two states of the catalog belong to the same history. Only then does an inode number mean the same file
+     * in both.
+     */
     public boolean isSame(int state, int other) {
         return begins.stream().allMatch(begin -> state < begin == other < begin);
     }
 
-    /** Null if no agent of this release has archived into the store yet. */
+    /** Reads the store's history. Returns null if no agent has archived into the store yet, or only older agents. */
     public static @Nullable StoreHistory read(ObjectStorage storage) throws IOException {
         try {
             return parse(storage.get(NAME));
@@ -76,7 +81,7 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
         return history != null && history.token.equals(REBUILT);
     }
 
-    /** {@link #DAMAGED} if it is none. */
+    /** Parses the object {@code history}. Returns {@link #DAMAGED} if its form or checksum is wrong. */
     public static StoreHistory parse(byte[] object) {
         Matcher m = TEXT.matcher(new String(object, US_ASCII));
         if (!m.matches() || !checksum(m.group(1)).equals(m.group(7))) {

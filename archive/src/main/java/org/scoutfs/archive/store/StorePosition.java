@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.value.PastedText;
 
 /**
- * How far the change index was followed: everything up to this entry is archived, has changed since, is gone, is among
- * those to try again, or is in the range that was skipped.
+ * How far archiving has followed the volume's index of changes. Each file up to this entry is archived, has changed
+ * since, is gone, is listed for a retry, or is in the skipped range.
  *
- * @param seq unsigned
- * @param ino unsigned
- * @param again inodes that wait, are being copied, or could not be archived
- * @param skipped where there are such files for which that list had no room; null if nowhere
+ * @param seq the seq of the entry, unsigned
+ * @param ino the inode number of the entry, unsigned
+ * @param again the inodes to retry: they wait, are being copied, or could not be archived
+ * @param skipped the range of changes with further files to retry, for which {@code again} had no room; or null
  */
 public record StorePosition(
         long seq, long ino, SortedSet<Long> again, @Nullable Skipped skipped) {
-    /** Nothing was seen yet. */
+    /** The position before the first change. */
     public static final StorePosition START = new StorePosition(0, 0, new TreeSet<>());
 
     private static final String SKIPPED = "skipped";
 
-    /** So many files have changes from one seq to another, both included. */
+    /** A range of seqs, both ends included, and the number of files in it that are not archived yet. */
     public record Skipped(long firstSeq, long lastSeq, long files) {}
 
     public StorePosition {
@@ -34,7 +34,7 @@ public record StorePosition(
         this(seq, ino, again, null);
     }
 
-    /** How many files before it are not archived. */
+    /** Returns how many files before this position are not archived. */
     public long left() {
         return again.size() + (skipped == null ? 0 : skipped.files);
     }
@@ -43,7 +43,10 @@ public record StorePosition(
         return seq == other.seq ? Long.compareUnsigned(ino, other.ino) < 0 : Long.compareUnsigned(seq, other.seq) < 0;
     }
 
-    /** {@link #START} if the text is damaged: all files are then checked once more, and none is copied twice. */
+    /**
+     * Parses a saved position. Returns {@link #START} if the text is damaged: all files are then checked again, but
+     * none is copied twice.
+     */
     public static StorePosition parse(String text) {
         List<String> lines = text.lines()
                 .map(PastedText::strip)

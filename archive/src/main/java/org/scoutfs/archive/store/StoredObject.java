@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.StoreLink;
 
-/** An object whose table has been verified. One thread. */
+/** An open object whose table of checksums has been verified. Not thread-safe. */
 public final class StoredObject implements PartSource, AutoCloseable {
     private final ObjectBytes bytes;
     private final ObjectFooter footer;
@@ -49,9 +49,11 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     /**
-     * @param bytes are closed with it, or if it cannot be opened
+     * Opens an object and verifies its table against its name.
+     *
+     * @param bytes are closed with the object, or at once if it cannot be opened
      * @param link fetches the parts that are {@linkplain #expect expected}
-     * @throws DamagedObjectException if its length or its table is not that of its name
+     * @throws DamagedObjectException if the length or the table does not match the name
      * @throws IOException if the store cannot be read
      */
     static StoredObject open(ObjectBytes bytes, ObjectName name, StoreLink link) throws IOException {
@@ -68,7 +70,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
         }
     }
 
-    /** The name that an object has by its table, which is believed. */
+    /** Computes the name of an object from its table, without verifying the table. */
     static ObjectName name(ObjectBytes bytes, long ino, long version) throws IOException {
         byte[] table = table(bytes, footer(bytes, ino, version));
         return new ObjectName(ino, version, Digests.hex(Digests.sha256().digest(table)));
@@ -100,11 +102,11 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     private static DamagedObjectException wrongEnd(ObjectBytes bytes) throws IOException {
         return new DamagedObjectException("object " + bytes.where()
-                + " does not end as an object of its name; its length is " + bytes.size()
-                + ": it was cut or overwritten");
+                + " has no valid footer and table at its end; its length is " + bytes.size()
+                + ": it was cut short or overwritten");
     }
 
-    /** Of the table with the footer; negative if the object is not as long as it should be. */
+    /** Returns the length of the table with the footer, or a negative number if the object has the wrong length. */
     private static long tableBytes(ObjectBytes object, long length, ObjectFooter footer) throws IOException {
         if (footer.form() == ObjectFooter.Form.FULL) {
             long bytes = footer.parts() * Digests.BYTES + ObjectFooter.BYTES;
@@ -136,7 +138,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
                 : new PartTable.Sparse(footer.form(), table, entryBytes / footer.form().entryBytes, footer.parts());
     }
 
-    /** Where it is, for messages. */
+    /** Returns where the object is, for messages. */
     public String where() {
         return bytes.where();
     }
@@ -147,15 +149,15 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     /**
-     * How many there are, holes too.
+     * Returns the number of parts, including holes.
      *
-     * @throws ArithmeticException if an int cannot say it: {@link #endPart} can
+     * @throws ArithmeticException if the number does not fit an int; {@link #endPart} returns it as a long
      */
     public int parts() {
         return Math.toIntExact(footer.parts());
     }
 
-    /** Bytes of the parts that are no holes. */
+    /** Returns the total size of the parts that are not holes. */
     public long storedBytes() {
         long sum = 0;
         for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
@@ -164,7 +166,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return sum;
     }
 
-    /** As {@link #storedBytes}, without the blocks of zeros that the object leaves out within parts. */
+    /** Returns {@link #storedBytes} minus the blocks of zeros that the object leaves out within parts. */
     public long dataBytes() {
         long sum = 0;
         for (long part = nextStored(0); part < endPart(); part = nextStored(part + 1)) {
@@ -188,7 +190,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
         expectedEnd = Math.min(endPart, endPart());
     }
 
-    /** Whether a part is being fetched ahead, or has been. */
+    /** Whether a part is being fetched ahead, or has already been fetched. */
     public boolean isAhead(long part) {
         return ahead.has(part);
     }
@@ -213,12 +215,16 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return read;
     }
 
-    /** @throws UnloadedException if its parts are on a medium that the caller does not have in a drive */
+    /**
+     * Checks that the parts can be read now.
+     *
+     * @throws UnloadedException if they are on a medium that the caller does not have in a drive
+     */
     public void requireLoaded() throws IOException {
         bytes.requireLoaded();
     }
 
-    /** Reads and verifies all parts that are no holes. */
+    /** Reads and verifies all parts that are not holes. */
     public void readAll() throws IOException {
         expect(endPart());
         try (Arena arena = Arena.ofConfined()) {
@@ -229,7 +235,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
         }
     }
 
-    /** Fills a buffer with a part, by one read. Returns false if the object cannot have that part. */
+    /**
+     * Fills a buffer with a part, using one read. Returns false if the stored length or block map of the part is
+     * invalid.
+     */
     private boolean fetch(long part, MemorySegment to) throws IOException {
         long stored = table.storedBytes(part, to.byteSize());
         return stored > 0
@@ -243,18 +252,18 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return end;
     }
 
-    /** Whether contents are those of a part, by its checksum: the store is not read. */
+    /** Whether the given contents match the checksum of a part. Does not read the store. */
     public boolean matches(long part, MemorySegment contents) {
         return contents.byteSize() == footer.partBytes(part)
                 && (table.next(part) == part ? table.matches(part, Digests.of(contents)) : Digests.isZero(contents));
     }
 
-    /** As {@link #readPart(long, MemorySegment)}. */
+    /** Calls {@link #readPart(long, MemorySegment)}. */
     public MemorySegment readPart(int part, MemorySegment buffer) throws IOException {
         return readPart((long) part, buffer);
     }
 
-    /** Whether contents are a hole. */
+    /** Whether the contents are all zeros, like a hole. */
     public static boolean isZero(MemorySegment contents) {
         return Digests.isZero(contents);
     }

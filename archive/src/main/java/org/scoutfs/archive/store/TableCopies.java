@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Writes the {@linkplain TableCopy copies of tables} again that are lost, or no longer describe their objects. The
- * server's checksum in one vouches for the object when that is cold, so it is recorded only after all of the object was
- * found sound. All threads.
+ * Rewrites the {@linkplain TableCopy copies of tables} that are lost or no longer describe their objects. Such a copy
+ * holds the server's checksum, which vouches for the object once it is cold. So the checksum is recorded only after the
+ * whole object was found sound. Thread-safe.
  */
 public final class TableCopies {
     private final ArchiveStore store;
@@ -21,10 +21,11 @@ public final class TableCopies {
     }
 
     /**
-     * Is asked before some contents are read.
+     * Checks whether an object needs a new copy of its table. Call it before the contents are read.
      *
-     * @param repair false: only a copy with another checksum counts; true: also one that is lost or damaged
-     * @return the object of the storage that has these contents, if it needs a new copy of its table; else null
+     * @param repair if false, only a copy that no longer describes the object is stale; if true, also a lost or damaged
+     *     one
+     * @return the storage object that holds the contents if it needs a new copy of its table, otherwise null
      */
     public ObjectStorage.@Nullable Info findStale(CopyLocation place, boolean repair) throws IOException {
         if (place.in() == null) {
@@ -40,7 +41,9 @@ public final class TableCopies {
         return stale ? object : null;
     }
 
-    /** Whether the server has a checksum of an object, and that is still the one with which it was written. */
+    /**
+     * Whether the server has a checksum of an object, and it still equals the one recorded when the object was written.
+     */
     public boolean hasWrittenChecksum(ObjectStorage.Info object) throws IOException {
         TableCopy copy = object.checksum().isEmpty() ? null : TableCopy.read(storage, object.name());
         return copy != null && !copy.checksum().isEmpty() && copy.describes(object);
@@ -55,9 +58,9 @@ public final class TableCopies {
     }
 
     /**
-     * Renews the copy for an object of its own.
+     * Writes a new copy of the table of an object outside a pack.
      *
-     * @param read all its parts were found sound since {@link #findStale}
+     * @param read the object, all of whose parts were found sound since {@link #findStale} was called
      */
     public void renew(ObjectStorage.Info stale, StoredObject read) throws IOException {
         if (TableCopy.isKept(read.size(), stale.checksum())) {
@@ -66,9 +69,10 @@ public final class TableCopies {
     }
 
     /**
-     * Renews the copy for a pack. If the server has a checksum of it, all of the pack is read first.
+     * Writes a new copy of the index of a pack. If the server has a checksum of the pack, verifies the whole pack
+     * first.
      *
-     * @throws DamagedObjectException if some of that is damaged
+     * @throws DamagedObjectException if some of the pack is damaged
      */
     public void renewPack(ObjectStorage.Info stale) throws IOException {
         List<CopyLocation> index = PackIndex.readFromPack(storage, stale);

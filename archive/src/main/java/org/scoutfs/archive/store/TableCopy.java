@@ -13,19 +13,22 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * What is known of a pack or an object without reading it: {@code tables/NAME}, which is never cold. A line
- * {@code scoutfs-table 1 BYTES CHECKSUM}, then the index or the table with which the object ends. Objects of earlier
- * releases have none.
+ * The object {@code tables/NAME}, which describes a pack or another object so that it need not be read, and is never
+ * cold. It has a line {@code scoutfs-table 1 BYTES CHECKSUM}, then the index or table with which the described object
+ * ends. Older versions of ScoutFS wrote no such copies.
  *
- * @param bytes of the object
- * @param checksum the server's; empty if it has none
+ * @param bytes the length of the described object
+ * @param checksum the server's checksum of that object; empty if the server has none
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
 record TableCopy(long bytes, String checksum, byte[] table) {
     private static final Pattern LINE = Pattern.compile("scoutfs-table 1 (\\d{1,18}) (\\S*)\n");
     private static final int MAX_LINE_BYTES = 512;
 
-    /** Whether an object of its own has one. Once it is cold, a small one too is compared by the server's checksum. */
+    /**
+     * Whether an object outside a pack gets a copy of its table. A large one always does. A small one does if the
+     * server has a checksum, which is compared once the object is cold.
+     */
     static boolean isKept(long fileBytes, String checksum) {
         return fileBytes > PackWriter.FILE_BYTES || !checksum.isEmpty();
     }
@@ -40,7 +43,7 @@ record TableCopy(long bytes, String checksum, byte[] table) {
                         .array());
     }
 
-    /** Null if there is none that can be read. */
+    /** Reads the copy of an object's table. Returns null if it is missing, cold or malformed. */
     static @Nullable TableCopy read(ObjectStorage storage, String object) throws IOException {
         byte[] all;
         try {
@@ -59,7 +62,7 @@ record TableCopy(long bytes, String checksum, byte[] table) {
         return Digests.hex(Digests.sha256().digest(table)).equals(name.digest());
     }
 
-    /** Whether an object is still what was written. */
+    /** Whether an object still has the length and the server's checksum with which it was written. */
     boolean describes(ObjectStorage.Info object) {
         return object.bytes() == bytes && (checksum.isEmpty() || checksum.equals(object.checksum()));
     }

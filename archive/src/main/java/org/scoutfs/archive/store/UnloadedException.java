@@ -3,8 +3,8 @@ package org.scoutfs.archive.store;
 import org.scoutfs.archive.storage.ColdObjectException;
 
 /**
- * A copy is on a medium that is not in a drive of the caller. Only the agent on the host with the drives reads such
- * media, so the way to the contents is a request to stage the file.
+ * A copy is on a medium that is not in one of the caller's drives. Only the agent on the host with the drives reads
+ * such media, so other callers must request that the file is staged.
  */
 public abstract class UnloadedException extends ColdObjectException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,11 @@ public abstract class UnloadedException extends ColdObjectException {
     private final long store;
     private final String medium;
 
-    /** @param medium such as "the cartridge A00001" */
+    /**
+     * Creates the exception for one copy.
+     *
+     * @param medium a phrase such as "the cartridge A00001"
+     */
     protected UnloadedException(long store, CopyLocation place, String medium) {
         super(place.toString(), 0, 0, ", on " + medium);
         this.store = store;
@@ -24,7 +28,7 @@ public abstract class UnloadedException extends ColdObjectException {
         return store;
     }
 
-    /** Returns what has to be loaded, as a phrase. */
+    /** Returns a phrase that names the medium that has to be loaded. */
     public String medium() {
         return medium;
     }

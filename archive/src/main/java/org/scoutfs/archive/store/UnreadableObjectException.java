@@ -4,7 +4,10 @@ import java.io.IOException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.error.Reason;
 
-/** The store answers, but an object of it cannot be read now. It may be sound, so a later attempt may succeed. */
+/**
+ * The store answers, but one of its objects cannot be read now. The object may be sound, so a later attempt may
+ * succeed.
+ */
 public final class UnreadableObjectException extends ObjectException {
     private static final long serialVersionUID = 1L;
 

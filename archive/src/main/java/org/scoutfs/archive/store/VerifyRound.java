@@ -7,21 +7,22 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * One pass of scheduled verification through the index of contents.
+ * The progress of one round of scheduled verification through the volume's index of content changes.
  *
- * @param beganSeconds Unix time
- * @param lastSeq files that have changed later are left to the next round, so that this one ends
- * @param next the first entry that is not done
+ * @param beganSeconds the Unix time at which the round began
+ * @param lastSeq the last seq of this round. Files that changed later are left to the next round, so that this one
+ *     ends.
+ * @param next the first entry of the index that is not verified yet
  */
 public record VerifyRound(long beganSeconds, long lastSeq, SeqEntry next, Counts counts) {
     /**
-     * What was found.
+     * What a round has found so far.
      *
-     * @param copies that were read, and are sound
-     * @param bytes of these, without holes
-     * @param cold copies that were only compared by length and checksum
-     * @param damaged or missing copies
-     * @param wrongSums files whose given sum is not that of their copy
+     * @param copies the number of copies that were read and are sound
+     * @param bytes the size of those copies, without holes
+     * @param cold the number of copies that were only compared by length and checksum
+     * @param damaged the number of damaged or missing copies
+     * @param wrongSums the number of files whose user-supplied sum differs from that of their copy
      */
     public record Counts(long copies, long bytes, long cold, long damaged, long wrongSums) {
         public static final Counts NONE = new Counts(0, 0, 0, 0, 0);
@@ -67,7 +68,7 @@ public record VerifyRound(long beganSeconds, long lastSeq, SeqEntry next, Counts
                 .collect(Collectors.joining(" "));
     }
 
-    /** Null if it is none. */
+    /** Parses what {@link #text} has written. Returns null if the text is null or malformed. */
     static @Nullable VerifyRound parse(@Nullable String text) {
         if (text == null || !text.matches("\\d{1,12}( \\d{1,18}){8}")) {
             return null;

@@ -14,34 +14,37 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.cli.output.Amounts;
 
 /**
- * How far scheduled verification of a store is: the object {@code verification}, lines of a name and its value. A
- * damaged line counts as missing, which at worst repeats a round.
+ * The progress of a store's scheduled verification, kept in the object {@code verification} as lines of a name and a
+ * value. A damaged line counts as missing, which at worst repeats a round.
  *
- * @param history of the volume, which the positions belong to
- * @param maxAgeSeconds how long a copy may go unverified; 0 if nothing is to be reported
- * @param firstSeconds Unix time of the first run
- * @param activeSeconds Unix time at which a run has last made progress in reading, or has ended in order
+ * @param history the history of the volume to which the positions of the rounds belong
+ * @param maxAgeSeconds how long a copy may stay unverified before that is reported; 0 for no limit
+ * @param firstSeconds the Unix time of the first run
+ * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally
  */
 public record VerifyState(
         String history, long maxAgeSeconds, long firstSeconds, long activeSeconds, Map<Part, VerifyRound> rounds) {
     private static final String NAME = "verification";
 
-    /** The timer runs each day. */
+    /** How long verification may be idle before that is reported. Its timer normally runs it each day. */
     private static final long MAX_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
-    /** The rounds that it keeps. */
+    /** The kinds of rounds whose progress is saved. */
     public enum Part {
-        /** The search for missing objects that is under way. */
+        /** The current search for missing objects. */
         SEARCH,
-        /** The last complete one. */
+        /** The last complete search for missing objects. */
         SEARCHED,
-        /** The reading that is under way. */
+        /** The current round of reading copies. */
         READING,
-        /** How far that reading is in the copies that only earlier states need, after the files; only its position. */
+        /**
+         * How far the current round has read the copies that only earlier states need, which follow the files. Only its
+         * position is used.
+         */
         EARLIER,
-        /** The last complete one. */
+        /** The last complete round of reading copies. */
         READ,
-        /** The last run; only its time and counts. */
+        /** The last run of the verification. Only its time and counts are used. */
         RUN;
 
         private String word() {
@@ -57,7 +60,11 @@ public record VerifyState(
         return rounds.get(part);
     }
 
-    /** @param round null for none */
+    /**
+     * Returns a copy of this state with one round replaced.
+     *
+     * @param round null removes the round
+     */
     public VerifyState with(Part part, @Nullable VerifyRound round) {
         Map<Part, VerifyRound> all = new HashMap<>(rounds);
         all.compute(part, (_, _) -> round);
@@ -68,7 +75,9 @@ public record VerifyState(
         return new VerifyState(history, maxAgeSeconds, firstSeconds, seconds, rounds);
     }
 
-    /** Why an administrator has to act, as a phrase; empty if verification keeps up, or no limit was set. */
+    /**
+     * Returns a phrase that says why an administrator has to act; empty if verification keeps up, or no limit was set.
+     */
     public String problem(long nowSeconds) {
         VerifyRound complete = round(Part.READ);
         long age = nowSeconds - (complete == null ? firstSeconds : complete.beganSeconds());
@@ -84,7 +93,7 @@ public record VerifyState(
                         + Amounts.longDuration(maxAgeSeconds);
     }
 
-    /** Null if there was no run yet. */
+    /** Reads the progress from a store. Returns null if verification has never run. */
     public static @Nullable VerifyState read(ObjectStorage storage) throws IOException {
         Map<String, String> lines = new HashMap<>();
         try {

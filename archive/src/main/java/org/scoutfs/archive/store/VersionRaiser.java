@@ -2,9 +2,9 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 
-/** Raises the version of a store before it gets something that earlier releases would take for damage. */
+/** Raises the version of a store before something is written that older versions of ScoutFS would treat as damage. */
 @FunctionalInterface
 interface VersionRaiser {
-    /** Returns whether the store has that version, or a later one, now. */
+    /** Tries to raise the store version. Returns whether the store now has at least that version. */
     boolean raiseTo(int version) throws IOException;
 }

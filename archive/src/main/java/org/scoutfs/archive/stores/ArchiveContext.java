@@ -10,17 +10,17 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * What each job on a mounted volume and its stores needs. All threads share it.
+ * The objects that every job on a mounted volume and its stores needs. All threads share it.
  *
- * @param stop when it is true, work ends at the next part of a file
+ * @param stop when it returns true, work ends at the next part of a file
  */
 public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, BooleanSupplier stop, Pressure pressure) {
-    /** Makes the context of a job that does not follow the demand for space. */
+    /** Creates the context for a job that ignores the demand for space. */
     public ArchiveContext(Volume volume, StoreSet stores, AgentLog log, BooleanSupplier stop) {
         this(volume, stores, log, stop, Pressure.none(stores.clock()));
     }
 
-    /** Makes the context of a command, which ends with its process. */
+    /** Creates the context for a command, which has no stop request and ends with its process. */
     public ArchiveContext(Volume volume, StoreSet stores, AgentLog log) {
         this(volume, stores, log, () -> false);
     }
@@ -34,7 +34,7 @@ public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, Boole
         return clock().wallTime().seconds();
     }
 
-    /** Returns why a store takes no copies now, or cannot be read; empty if nothing is known against it. */
+    /** Returns why a store cannot be written or read now; empty if no failure is known. */
     public String failureOf(long id) {
         ArchiveStore store = stores.store(id);
         IOException down = store == null ? stores.whyMissing(id) : stores.whyNoAnswer(store);

@@ -31,27 +31,32 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * What a volume knows of its archive: its stores and its settings. The volume keeps them in an attribute of its root
- * directory, and each store has a copy for restores (docs/dev/archive-store.md#the-settings).
+ * The list of a volume's stores, and its archive settings. The volume keeps them in an attribute of its root directory,
+ * and each store has a duplicate for restores (docs/dev/archive-store.md#the-settings).
  *
- * @param stores in the order in which they were added
+ * @param stores the stores, in the order in which they were added
  * @param changedSeconds the Unix time of the last change; it always rises
  */
 public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds) {
     /** The settings of a volume that never had any. */
     public static final ArchiveSettings NONE = new ArchiveSettings(List.of(), Map.of(), 0);
 
-    /** With their places they have to fit into one attribute. Retired and lost stores count, too. */
+    /**
+     * The maximum number of stores of a volume, including retired and lost ones. All must fit into one attribute, with
+     * their places.
+     */
     public static final int MAX_STORES = 64;
 
     private static final int MAX_BYTES = 60 << 10;
     private static final int MAX_ATTEMPTS = 10;
-    /** The name of the copy in a store. */
+    /** The name of the object in which a store keeps the settings. */
     public static final String OBJECT = "settings";
 
     private static final String UNUSABLE = "unusable";
 
-    /** Makes new settings of the present ones. It is called again on its result, which it must leave as it is. */
+    /**
+     * Computes new settings from the present ones. It must be idempotent, because it is called again on its own result.
+     */
     @FunctionalInterface
     public interface Change {
         ArchiveSettings apply(ArchiveSettings present) throws FsException;
@@ -66,7 +71,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return values.getOrDefault(setting, setting.unset());
     }
 
-    /** Returns null if the volume does not know that store. */
+    /** Returns the store with this id, or null if the volume does not know it. */
     public @Nullable KnownStore store(long id) {
         return stores.stream().filter(store -> store.id() == id).findFirst().orElse(null);
     }
@@ -76,7 +81,10 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return known == null ? Traffic.UNLIMITED : known.traffic();
     }
 
-    /** Finds a store by name, id or place. A place means the usable store there before one that it has replaced. */
+    /**
+     * Finds a store by name, id or place; null if there is none. If several stores were at that place, the usable one
+     * is preferred.
+     */
     public @Nullable KnownStore called(String text) {
         return stores.reversed().stream()
                 .filter(store -> store.isCalled(text))
@@ -84,7 +92,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
                 .orElse(null);
     }
 
-    /** Returns the ids of the stores that are in some states. */
+    /** Returns the ids of the stores whose state matches the predicate. */
     public Set<Long> ids(Predicate<KnownStore.State> states) {
         return stores.stream()
                 .filter(store -> states.test(store.state()))
@@ -97,7 +105,10 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return ids(state -> !state.isUsable());
     }
 
-    /** As {@link #unusable()}, from the facts that the mount gives to users. */
+    /**
+     * Returns the ids of the stores whose copies do not count. It reads them from the facts of a file, which the mount
+     * gives to any user.
+     */
     public static Set<Long> unusable(FileFacts file) {
         return Stream.of(Objects.requireNonNullElse(file.attribute(FileFacts.ARCHIVE_SETTINGS), "")
                         .split(" "))
@@ -116,7 +127,11 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return new ArchiveSettings(all, values, changedSeconds);
     }
 
-    /** @param value null removes it */
+    /**
+     * Returns these settings with one value changed.
+     *
+     * @param value the new value; null removes the setting
+     */
     public ArchiveSettings with(Setting setting, @Nullable Long value) {
         Map<Setting, Long> all = new HashMap<>(values);
         all.compute(setting, (_, _) -> value);
@@ -124,8 +139,8 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
     }
 
     /**
-     * Returns these settings with a store that an agent or a restore was given by its place. A store that was retired
-     * or lost stays so.
+     * Returns these settings with a store that was named by its place to an agent or a restore. An unknown store is
+     * added, and an omitted one becomes active again. A retired or lost store keeps its state.
      */
     public ArchiveSettings learn(long id, String place, long nowSeconds) {
         KnownStore known = store(id);
@@ -139,7 +154,10 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
                         : moved);
     }
 
-    /** Returns these settings after an agent was started with only some stores. Added stores stay. */
+    /**
+     * Returns these settings with all learned stores omitted, except the named ones that an agent was started with.
+     * Stores from {@code archive store add} stay.
+     */
     public ArchiveSettings omitAllBut(Set<Long> named, long nowSeconds) {
         ArchiveSettings next = this;
         for (KnownStore store : stores) {
@@ -161,7 +179,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         return name;
     }
 
-    /** Returns {@link #NONE} if the volume has none, and for a caller who is not root. */
+    /** Reads the settings from the volume. Returns {@link #NONE} if it has none, or if the caller is not root. */
     public static ArchiveSettings read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String text = root.record(FileFacts.ARCHIVE_SETTINGS);
@@ -170,16 +188,16 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
             throw new FsException(
                     Errno.EINVAL,
                     "the archive settings of the volume cannot be read: " + e.getMessage(),
-                    new Advice("use the release that wrote them; or remove the attribute " + FileFacts.ARCHIVE_SETTINGS
-                            + " of the root directory, and add the stores again"));
+                    new Advice("use the version of ScoutFS that wrote them; or remove the attribute "
+                            + FileFacts.ARCHIVE_SETTINGS + " of the root directory, and add the stores again"));
         }
     }
 
     /**
-     * Changes the settings of a volume, durably. It writes nothing if they stay the same. The volume has no call that
-     * compares and sets an attribute, so the change is repeated if another process has replaced it at once.
+     * Changes the settings of a volume, durably. It writes nothing if they stay the same. The volume has no
+     * compare-and-set for attributes, so the change is repeated if another process has overwritten it at once.
      *
-     * @return the settings as they are afterwards
+     * @return the settings after the change
      */
     public static ArchiveSettings change(Volume volume, HostClock clock, Change change) throws FsException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -194,7 +212,9 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
             byte[] text = new ArchiveSettings(next.stores, next.values, seconds).encode();
             if (next.stores.size() > MAX_STORES || text.length > MAX_BYTES) {
                 throw new FsException(
-                        Errno.E2BIG, "a volume can know " + MAX_STORES + " stores, whose places have 60 KiB in all");
+                        Errno.E2BIG,
+                        "a volume can have at most " + MAX_STORES
+                                + " stores, and their names and places must fit into 60 KiB");
             }
             try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
                 root.setRecord(FileFacts.ARCHIVE_SETTINGS, new String(text, UTF_8));
@@ -204,7 +224,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         throw new FsException(Errno.EAGAIN, "other processes keep changing the archive settings: try again");
     }
 
-    /** Returns the copy in a store; {@link #NONE} if it has none that can be read. */
+    /** Reads the settings that a store keeps. Returns {@link #NONE} if they are missing or damaged. */
     public static ArchiveSettings read(ArchiveStore store) throws IOException {
         try {
             return decode(store.storage().get(OBJECT));
@@ -213,7 +233,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         }
     }
 
-    /** Brings the copy in a store of the volume up to date. */
+    /** Writes these settings into a store of the volume, unless it has them already. */
     public void copyTo(ArchiveStore store) throws IOException {
         if (!stores.isEmpty() && !equals(read(store))) {
             store.storage().put(OBJECT, encode());

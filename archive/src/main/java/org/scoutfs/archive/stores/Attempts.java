@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /**
- * Calls that run at the same time, of which the caller takes the results as they come. A call that the caller stops
- * waiting for goes on, and its result is dropped. One thread uses it.
+ * A set of concurrent calls whose results the caller takes in the order in which they end. A call that the caller no
+ * longer waits for keeps running, and its result is dropped. Not thread-safe.
  *
- * @param <K> what tells the calls apart
+ * @param <K> the key that identifies a call
  */
 final class Attempts<K, T> {
     private final HostClock clock;
@@ -78,7 +78,7 @@ final class Attempts<K, T> {
         }
     }
 
-    /** Returns the calls whose results were not taken yet. */
+    /** Returns the keys of the calls whose results were not taken yet. */
     List<K> running() {
         return List.copyOf(running);
     }
@@ -98,7 +98,7 @@ final class Attempts<K, T> {
             return next;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a store was asked");
+            throw new InterruptedIOException("interrupted while waiting for a store to answer");
         } finally {
             lock.unlock();
         }

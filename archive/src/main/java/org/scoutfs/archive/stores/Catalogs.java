@@ -31,8 +31,8 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
- * The catalogs of some stores, and those that they have inherited. A command uses the newest sound state, whichever
- * store has it.
+ * The catalogs of several stores, including those inherited from retired stores. A command uses the newest sound state,
+ * whichever store has it.
  */
 public final class Catalogs {
 
@@ -50,7 +50,10 @@ public final class Catalogs {
 
     private boolean requiresNewest;
 
-    /** Those of the reasons that are no failure if an inherited catalog has the state. */
+    /**
+     * The entries of {@code reasons} which say that a catalog begins after the requested time. They are dropped if an
+     * inherited catalog has the state.
+     */
     private final Set<String> tooYoung = new HashSet<>();
 
     private int places;
@@ -62,14 +65,18 @@ public final class Catalogs {
     /**
      * A catalog with damaged states.
      *
-     * @param sound its last sound state before the one that was asked for
+     * @param sound the catalog's last sound state before the one that was asked for
      */
     public record Damage(String store, Catalog catalog, CatalogState sound) {}
 
     /** What a command does with a state. */
     @FunctionalInterface
     public interface Use<T> {
-        /** @throws IOException if the catalog cannot be read: then it is called again with another one */
+        /**
+         * Does the command's work with one state of a catalog.
+         *
+         * @throws IOException if the catalog cannot be read; the method is then called again with another state
+         */
         T with(Catalog catalog, CatalogState state) throws FsException, IOException;
     }
 
@@ -82,7 +89,7 @@ public final class Catalogs {
         return of(stores, _ -> true, remarks);
     }
 
-    /** As the other, for some of the stores. */
+    /** Returns the catalogs of those stores that {@code chosen} accepts. */
     public static Catalogs of(StoreSet stores, Predicate<ArchiveStore> chosen, Consumer<String> remarks) {
         Catalogs all = new Catalogs(stores.host(), remarks);
         all.places = stores.missing().size();
@@ -90,7 +97,10 @@ public final class Catalogs {
         return all;
     }
 
-    /** Adds the catalogs in the place of a store, which needs neither its mark nor its contents. */
+    /**
+     * Adds the catalog of a store, and those that it has inherited. This needs neither the store's header nor its
+     * contents.
+     */
     public void add(ObjectStorage store) {
         addOne(store, false);
         try {
@@ -114,17 +124,28 @@ public final class Catalogs {
         failed(Storages.withoutOptions(place), why);
     }
 
-    /** Makes {@link #use} fail, and not take an older state, if the store with the newest stops answering. */
+    /**
+     * Makes {@link #use} fail, instead of falling back to an older state, if the store with the newest state stops
+     * answering.
+     */
     public void requireNewest() {
         requiresNewest = true;
     }
 
-    /** @param at a Unix time; null for the latest state */
+    /**
+     * Calls {@code use} with the newest readable state of any catalog, and returns its result.
+     *
+     * @param at the Unix time of the wanted state; null for the latest state
+     */
     public <T> T use(@Nullable Long at, Use<T> use) throws FsException {
         return use(at, use, _ -> true);
     }
 
-    /** @param found false for a result that makes it try the next store. If no store has a better one, it stands */
+    /**
+     * Calls {@code use} like {@link #use(Long, Use)}, but also tries the next store after an unwanted result.
+     *
+     * @param found false for an unwanted result. Such a result is returned only if no store gives a better one
+     */
     public <T> T use(@Nullable Long at, Use<T> use, Predicate<T> found) throws FsException {
         Optional<T> notFound = Optional.empty();
         List<Candidate> left = new ArrayList<>();
@@ -143,7 +164,7 @@ public final class Catalogs {
             } catch (ObjectException | CorruptionException e) {
                 failed(next.named.store, e);
                 if (damaged.add(next.named) && !left.isEmpty() && isBehind(left.getFirst(), next)) {
-                    // The other stores may be days behind the last sound state of this one.
+                    // Also try this catalog's last sound state, because the other stores may be days behind it.
                     findSound(next.named, at).ifPresent(sound -> left.add(new Candidate(next.named, sound)));
                 }
             } catch (IOException e) {
@@ -191,18 +212,17 @@ public final class Catalogs {
         CatalogState origin = used.state.seq() == 0 ? lastOfVolume(used) : null;
         for (Candidate other : others) {
             if (origin != null && other.state.seq() != 0 && other.state.unixSeconds() > origin.unixSeconds()) {
-                remarks.accept(
-                        ("an earlier restore has given that time to a state of %s or before. The catalog in %s has"
-                                        + " missed that restore, and has a later state, of %s: use it with --at @%d")
-                                .formatted(
-                                        time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
+                remarks.accept(("the state in use is from %s or before: an earlier restore gave it a newer time."
+                                + " The catalog in %s has"
+                                + " missed that restore, and has a later state, of %s: use it with --at @%d")
+                        .formatted(time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
             }
             // A state that a restore has renewed has the seq 0.
             if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
-                remarks.accept(
-                        ("the catalog in %s has an earlier time, %s, but counts more changes. If the volume never went"
-                            + " back, a clock was wrong and that catalog is the newer one: use it with --at @%d")
-                                .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
+                remarks.accept(("the catalog in %s has an earlier time, %s, but has more changes. Unless the volume was"
+                                + " reset to an earlier state, a clock was wrong and that catalog is the newer one:"
+                                + " use it with --at @%d")
+                        .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
             }
         }
     }
@@ -225,7 +245,10 @@ public final class Catalogs {
         return LocalTimes.text(state.unixSeconds());
     }
 
-    /** Those to try. A time names all states of its second, the latest first: a merge makes a second one. */
+    /**
+     * Returns the states of one catalog to try, and notes the reason if there is none. A time selects all states of
+     * that second, the latest first, because a merge writes a second state with the same time.
+     */
     private List<CatalogState> states(Named named, @Nullable Long at) {
         try {
             List<CatalogState> all = named.catalog.states();
@@ -272,7 +295,7 @@ public final class Catalogs {
             }
             return Optional.ofNullable(sound);
         } catch (IOException | FsException e) {
-            // the first failure is reported
+            // Only the first failure is reported.
             return Optional.empty();
         }
     }
@@ -282,7 +305,10 @@ public final class Catalogs {
         return damagedStates.getOrDefault(catalog, Set.of());
     }
 
-    /** After {@link #use} has failed: the catalog with the latest sound state; null if there is none. */
+    /**
+     * Returns the damaged catalog whose last sound state is the newest, after {@link #use} has failed; null if there is
+     * none.
+     */
     public @Nullable Damage leastDamaged() {
         return leastDamaged;
     }

@@ -8,10 +8,13 @@ import org.scoutfs.archive.store.UnloadedException;
 
 /** How a {@link CopyReader} opens copies, and what it does about those that cannot be read at once. */
 public interface CopyAccess {
-    /** For the contents of a file in the volume. A copy that is not loaded comes through the queue of requests. */
+    /**
+     * The access for the contents of a file in the volume. A copy on a medium that is not loaded is not ordered here,
+     * but through a stage request.
+     */
     CopyAccess RECALL = new CopyAccess() {};
 
-    /** For work that can wait for a store that is down, and must not be held up by it. */
+    /** The access for background work: it skips stores that are down, so that they cannot delay it. */
     CopyAccess BACKGROUND = new CopyAccess() {
         @Override
         public boolean triesStoresThatAreDown() {
@@ -19,7 +22,7 @@ public interface CopyAccess {
         }
     };
 
-    /** For a check that leaves cold copies where they are. */
+    /** The access for checks: it never orders the restore of a cold copy. */
     CopyAccess CHECK = new CopyAccess() {
         @Override
         public void order(Copy copy, ColdObjectException cold) {
@@ -27,7 +30,7 @@ public interface CopyAccess {
         }
     };
 
-    /** For contents that no file of the volume names, such as those of a deleted file. */
+    /** The access for contents that no file of the volume refers to, such as those of a deleted file. */
     CopyAccess EARLIER = new CopyAccess() {
         @Override
         public StoredObject open(Copy copy) throws IOException {
@@ -48,19 +51,22 @@ public interface CopyAccess {
         return copy.store().open(copy.place());
     }
 
-    /** Has a cold copy brought to where it can be read. */
+    /** Orders the restore of a cold copy, so that it can be read later. */
     default void order(Copy copy, ColdObjectException cold) throws IOException {
         if (!(cold instanceof UnloadedException)) {
             copy.store().storage().orderRestore(cold.name());
         }
     }
 
-    /** Whether the calling thread has a medium of this store in a drive. It then reads that store first, itself. */
+    /**
+     * Whether the calling thread has a medium of this store in a drive. If so, this store is tried first, and on the
+     * calling thread.
+     */
     default boolean hasLoaded(ArchiveStore store) {
         return false;
     }
 
-    /** Whether a store that is down is asked all the same when no other has the contents. */
+    /** Whether a store that is down is still tried when no other store has the contents. */
     default boolean triesStoresThatAreDown() {
         return true;
     }

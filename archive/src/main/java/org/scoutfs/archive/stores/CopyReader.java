@@ -29,11 +29,12 @@ import org.scoutfs.error.Reason;
 
 /**
  * Reads the contents of one file from any of its copies. Each part is verified, and comes from the fastest store that
- * has it sound. If that store does not answer within seconds, the next one is asked too, and the first answer counts.
- * One thread at a time.
+ * has it undamaged. If that store does not answer within seconds, the next one is asked too, and the first answer is
+ * used. Not thread-safe.
  *
- * <p>A read that fails throws, in this order of preference, a {@link ColdObjectException} after that copy was ordered,
- * the failure of a store that may work later, or a {@link DamagedObjectException} with the damage of all copies.
+ * <p>A read that fails throws the first of these that applies: a {@link ColdObjectException}, after the restore of that
+ * copy was ordered; the failure of a store that may work later; a {@link DamagedObjectException} that describes the
+ * damage of all copies.
  */
 public final class CopyReader implements PartSource, AutoCloseable {
     private static final int BLOCK = 4096;
@@ -45,7 +46,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
     private final @Nullable IOException absent;
     private final List<Source> sources = new ArrayList<>();
 
-    /** The copy that was opened first. All others have to have its version and its size. */
+    /** The copy that was opened first. All other copies must have the same data version and size. */
     private final StoredObject table;
 
     private final long version;
@@ -53,7 +54,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
     /** The copy that the last part came from. */
     private @Nullable Copy last;
 
-    /** A copy with what is open of it. A source that was abandoned belongs to the call that still runs on it. */
+    /**
+     * A copy, with its open object and its buffer. A source that the reader has abandoned belongs to the call that
+     * still runs on it.
+     */
     private static final class Source {
         final Copy copy;
 
@@ -65,14 +69,17 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
         MemorySegment buffer = MemorySegment.NULL;
 
-        /** Counts the reader, and a call that runs on it. The last of them closes it. */
+        /**
+         * The reference count: one for the reader, and one for a call that runs on this source. The last user closes
+         * the source.
+         */
         final AtomicInteger users = new AtomicInteger(1);
 
         Source(Copy copy) {
             this.copy = copy;
         }
 
-        @SuppressWarnings("MustBeClosedChecker") // release closes it
+        @SuppressWarnings("MustBeClosedChecker") // The source closes the arena when its last user is done.
         MemorySegment buffer(long bytes) {
             if (arena == null) {
                 arena = Arena.ofShared();
@@ -87,7 +94,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
                         StoredObject _ = object) {
                     buffer = MemorySegment.NULL;
                 } catch (IOException e) {
-                    // It was only read.
+                    // Nothing is lost, because the object was only read.
                 }
             }
         }
@@ -99,9 +106,11 @@ public final class CopyReader implements PartSource, AutoCloseable {
     }
 
     /**
-     * @param copies in the order of the stores
+     * Opens the first of the copies that can be read.
+     *
+     * @param copies the copies, in the order of their stores
      * @param absent why a store that may have another copy is not open; null if there is no such store
-     * @param damage gets each copy that turns out to be damaged, also if another one is sound
+     * @param damage is called for each copy that turns out to be damaged, even if another one is sound
      */
     CopyReader(
             StoreSet stores,
@@ -127,7 +136,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
         sources.removeIf(source -> source.copy.place().name().version() != version);
     }
 
-    /** Returns the version of the file that these contents are of. */
+    /** Returns the data version of the file that these contents belong to. */
     public long version() {
         return version;
     }
@@ -147,17 +156,17 @@ public final class CopyReader implements PartSource, AutoCloseable {
         return table.nextStored(part);
     }
 
-    /** As {@link StoredObject#storedBytes}. */
+    /** Returns {@link StoredObject#storedBytes} of the copy that was opened first. */
     public long storedBytes() {
         return table.storedBytes();
     }
 
-    /** As {@link StoredObject#dataBytes}. */
+    /** Returns {@link StoredObject#dataBytes} of the copy that was opened first. */
     public long dataBytes() {
         return table.dataBytes();
     }
 
-    /** Fails as a read would if all copies are on media that are not loaded, but reads nothing. */
+    /** Throws the same exception as a read if all copies are on media that are not loaded. It reads no contents. */
     public void requireLoaded() throws IOException {
         fromAny(NO_PART, (_, object) -> {
             object.requireLoaded();
@@ -165,7 +174,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
         });
     }
 
-    /** Returns the checksums of the first copy. They stay usable when this is closed, but nothing can be read of it. */
+    /**
+     * Returns the copy that was opened first, for its checksums. They stay usable after this reader is closed, but its
+     * contents do not.
+     */
     public StoredObject table() {
         return table;
     }
@@ -185,13 +197,13 @@ public final class CopyReader implements PartSource, AutoCloseable {
         long end = expectedEnd;
         Copy preferred = sources.size() == 1 ? sources.getFirst().copy : last;
         MemorySegment read = fromAny(part, (source, object) -> {
-            // A store that is only tried once must not fetch what another one fetches too.
+            // Only the preferred store reads ahead, so that two stores do not fetch the same parts.
             object.expect(source.copy.equals(preferred) ? end : 0);
             if (object.size() != size()) {
-                throw new DamagedObjectException(
-                        "object " + object.where() + " has " + object.size() + " bytes, another copy " + size());
+                throw new DamagedObjectException("object " + object.where() + " has " + object.size()
+                        + " bytes, but another copy has " + size());
             }
-            // A call that is abandoned must not write into the memory of the caller later.
+            // A call on another thread gets its own buffer, because it may be abandoned and write into it later.
             return object.readPart(
                     part, runsHere(source) ? to : source.buffer(Math.min(size(), ArchiveStore.PART_BYTES)));
         });
@@ -252,7 +264,11 @@ public final class CopyReader implements PartSource, AutoCloseable {
         return running.stream().anyMatch(source -> health(source).isOnlyBusy(waitedNanos));
     }
 
-    /** @param ahead the source that has the part in flight, if one has */
+    /**
+     * Returns the sources in the order in which to try them, the fastest first.
+     *
+     * @param ahead the source that is already fetching the part; null if there is none
+     */
     private Deque<Source> bestFirst(@Nullable Source ahead) {
         Map<Source, Long> expected = new HashMap<>();
         sources.forEach(source -> expected.put(
@@ -269,7 +285,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
         return failures.values().stream().anyMatch(ColdObjectException.class::isInstance);
     }
 
-    /** Returns whether it has started a call. */
+    /** Starts the read on the next source that may be tried. Returns false if none is left. */
     private <T> boolean startNext(
             Deque<Source> left, Attempts<Source, T> attempts, Read<T> read, Map<Copy, IOException> failures) {
         for (Source next = left.poll(); next != null; next = left.poll()) {
@@ -315,7 +331,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
         source.release();
     }
 
-    /** The wait for a part that was fetched ahead says nothing about the speed of its store. */
+    /**
+     * Returns the result of a call, or throws its failure, and updates the health of its store. The time of a part that
+     * was fetched ahead is ignored, because it says nothing about the store's speed.
+     */
     private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean isPart, boolean wasAhead) throws IOException {
         T value = ended.get();
         last = isPart ? ended.key().copy : last;
@@ -337,9 +356,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
         }
     }
 
-    /** Orders a cold copy if there is one, and returns what the caller has to know. */
+    /** Returns the exception to throw after all copies have failed. If a copy is cold, it first orders its restore. */
     private IOException verdict(Map<Copy, IOException> failures) {
-        // A medium is loaded within minutes, while a restore takes hours. Each attempt orders the same copy.
+        // Prefer a medium, which is loaded within minutes, to a restore, which takes hours. The order is fixed, so that
+        // each attempt orders the same copy.
         List<Copy> cold = sources.stream()
                 .map(source -> source.copy)
                 .filter(copy -> failures.get(copy) instanceof ColdObjectException)

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Storages;
 
-/** One folder of a storage, seen as a storage. It is for control data, and leaves the other storage open. */
+/**
+ * A view of one folder of a storage as a storage of its own. It is only for control data. Closing it leaves the
+ * underlying storage open.
+ */
 record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage {
     @Override
     public String location() {
@@ -76,6 +79,6 @@ record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage 
 
     @Override
     public void close() {
-        // The other storage belongs to its store.
+        // The underlying storage is closed by its store.
     }
 }

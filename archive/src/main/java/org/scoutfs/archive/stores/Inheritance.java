@@ -19,12 +19,12 @@ import org.scoutfs.archive.store.Fields;
 import org.scoutfs.catalog.CatalogInode;
 
 /**
- * The past of a retired store, as another store keeps it below {@code retired/ID/}: its history, its catalog, and lists
- * that say where the heir has the contents that records of the retired store name. States are never rewritten, so those
- * of all catalogs find their contents through these lists. All threads.
+ * The past of a retired store, which its heir keeps below {@code retired/ID/}. It consists of the retired store's
+ * history and catalog, and of lists that map the retired store's records to the heir's copies of the same contents.
+ * States are never rewritten, so the states of all catalogs find these contents through the lists. Thread-safe.
  */
 public final class Inheritance {
-    /** The folder of a store with all that it has inherited. */
+    /** The folder in which a store keeps all that it has inherited. */
     public static final String FOLDER = "retired/";
 
     private static final String PLACES = "places/";
@@ -34,10 +34,13 @@ public final class Inheritance {
     private final long retired;
     private final ObjectStorage storage;
 
-    /** The list that was read last. Restores and walks ask in the order of inode numbers. */
+    /**
+     * Caches the list that was read last, with its group number. One is enough, because restores and walks ask in the
+     * order of inode numbers.
+     */
     private volatile Map.Entry<Long, Map<String, ArchiveRecord>> last = Map.entry(-1L, Map.of());
 
-    /** Gets records. */
+    /** Receives the heir's records from {@link #forEach}. */
     @FunctionalInterface
     public interface Visitor {
         void record(ArchiveRecord record) throws IOException;
@@ -53,12 +56,12 @@ public final class Inheritance {
         return new FolderStorage(heir, FOLDER + HexFormat.of().toHexDigits(retired) + "/");
     }
 
-    /** Finds what a store has inherited, whatever the settings of a volume say. */
+    /** Returns all that a store has inherited. It lists the store itself, and ignores the settings of the volume. */
     public static List<Inheritance> in(ArchiveStore heir) throws IOException {
         return ids(heir.storage()).stream().map(id -> new Inheritance(heir, id)).toList();
     }
 
-    /** As {@link #in}, for a caller that needs only the catalogs. */
+    /** Returns the inherited folders of a store. It is like {@link #in}, for a caller that needs only the catalogs. */
     static List<ObjectStorage> folders(ObjectStorage heir) throws IOException {
         return ids(heir).stream().map(id -> folder(heir, id)).toList();
     }
@@ -89,19 +92,18 @@ public final class Inheritance {
         return storage;
     }
 
-    /** Returns the number that the inodes of one list share. */
+    /** Returns the number of the group that an inode belongs to. Each group has one list. */
     public static long group(long ino) {
         return ino >>> GROUP_BITS;
     }
 
-    /** Returns what tells the copies of the retired store apart. */
+    /** Returns the key under which the lists have a copy of the retired store. */
     public static String key(ArchiveRecord ofRetired) {
         return ofRetired.object().toString();
     }
 
     /**
-     * Returns the records and interim copies of the retired store in an inode of a state; the value says which are
-     * interim.
+     * Returns the retired store's records in an inode of a state. The value is true for the record of an interim copy.
      */
     public Map<ArchiveRecord, Boolean> recordsIn(long ino, CatalogInode inode) {
         Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>(ArchiveRecord.all(ino, inode));
@@ -109,7 +111,7 @@ public final class Inheritance {
         return records;
     }
 
-    /** Returns the heir's record of the same contents; null if it has none. */
+    /** Returns the heir's record of the same contents as a record of the retired store; null if the heir has none. */
     public @Nullable ArchiveRecord find(ArchiveRecord ofRetired) throws IOException {
         long group = group(ofRetired.object().ino());
         Map.Entry<Long, Map<String, ArchiveRecord>> known = last;
@@ -140,7 +142,7 @@ public final class Inheritance {
         return records;
     }
 
-    /** Replaces the list of a group. The objects that it names are durable before. */
+    /** Replaces the list of a group. The objects that the list names must already be durable. */
     public void write(long group, Map<String, ArchiveRecord> records) throws IOException {
         List<String> lines = new TreeMap<>(records)
                 .entrySet().stream()
@@ -152,7 +154,7 @@ public final class Inheritance {
         last = Map.entry(-1L, Map.of());
     }
 
-    /** Gives all records of the heir that the lists have. */
+    /** Calls the visitor for each of the heir's records in all lists. */
     public void forEach(Visitor visitor) throws IOException {
         for (long group : groups()) {
             for (ArchiveRecord record : list(group).values()) {
@@ -161,13 +163,13 @@ public final class Inheritance {
         }
     }
 
-    /** Removes the catalog; the lists stay for the states of other catalogs. */
+    /** Removes the inherited catalog. The lists stay, because the states of other catalogs may need them. */
     public void removeCatalog() throws IOException {
         remove("catalog/states/");
         remove("catalog/");
     }
 
-    /** Removes all of it. The lists go last, so that no state outlives its contents. */
+    /** Removes the whole inheritance. The lists are removed last, so that no state outlives its contents. */
     public void remove() throws IOException {
         removeCatalog();
         remove("");

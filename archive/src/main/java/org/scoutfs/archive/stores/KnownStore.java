@@ -12,12 +12,13 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.libc.NameText;
 
 /**
- * What a volume knows of one of its stores.
+ * The entry for one store in the settings of a volume.
  *
- * @param place as it is written after {@code --store}, with its options and without credentials
- * @param learned whether the volume has it from the options of an agent, and not from {@code archive store add}
+ * @param place the place as it is written after {@code --store}, with its options and without credentials
+ * @param learned whether the volume has learned the store from the options of an agent, and not from {@code archive
+ *     store add}
  * @param heir the id of the store that has the past of this retired store; 0 if there is none
- * @param sinceSeconds the Unix time at which it got its state
+ * @param sinceSeconds the Unix time at which the store got its present {@code state}
  */
 public record KnownStore(
         long id,
@@ -28,20 +29,20 @@ public record KnownStore(
         long heir,
         long sinceSeconds,
         Traffic traffic) {
-    /** The form of a name. It has no slash, so that it cannot be taken for an absolute path. */
+    /** The pattern of a valid store name. A name has no slash, so that it cannot be mistaken for an absolute path. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
 
-    /** Where a store is in its life. */
+    /** The life-cycle state of a store. */
     public enum State {
-        /** It gets copies. */
+        /** The store gets new copies. */
         ACTIVE,
-        /** It gets no more copies, and is still read. */
+        /** The store gets no more copies, but is still read. */
         RETIRING,
-        /** Other stores have all that it had. */
+        /** The store is no longer used, because other stores have all that it had. */
         RETIRED,
-        /** An administrator has given it up. */
+        /** An administrator has declared the store lost. */
         LOST,
-        /** The volume had learned it from an agent, and an agent was then started without it. */
+        /** The volume had learned the store from an agent's options, and an agent was later started without it. */
         OMITTED;
 
         /** Whether the store is opened, and its copies count. */
@@ -49,7 +50,7 @@ public record KnownStore(
             return this == ACTIVE || this == RETIRING;
         }
 
-        /** Whether it will never get a copy again, so that rules which name it need other stores. */
+        /** Whether the store will never get a copy again, so that rules which name it need other stores. */
         public boolean isEnded() {
             return this != ACTIVE && this != OMITTED;
         }
@@ -59,7 +60,7 @@ public record KnownStore(
         }
     }
 
-    /** Makes a store without limits on its traffic. */
+    /** Creates the entry for a store without limits on its traffic. */
     public KnownStore(long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
         this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);
     }
@@ -80,14 +81,14 @@ public record KnownStore(
         return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic);
     }
 
-    /** Whether a text is its name, its id or its place. The options of a place do not count. */
+    /** Whether a text is the name, id or place of this store. The options of a place are ignored. */
     public boolean isCalled(String text) {
         return text.equals(name)
                 || text.equalsIgnoreCase(HexFormat.of().toHexDigits(id))
                 || Storages.withoutOptions(text).equals(Storages.withoutOptions(place));
     }
 
-    /** Returns its name and its place, for messages. */
+    /** Returns the store's name and place, for messages. */
     public String shown() {
         return name + " (" + Storages.withoutOptions(place) + ")";
     }
@@ -106,11 +107,15 @@ public record KnownStore(
                 + traffic.encode();
     }
 
-    /** @throws IllegalArgumentException if the line is not one that {@link #encode} has made */
+    /**
+     * Parses the line of a store in the settings.
+     *
+     * @throws IllegalArgumentException if the line is not in the format of {@link #encode}
+     */
     static KnownStore decode(String line) {
         String[] words = line.split(" ", -1);
         if (words.length < 7 || !NAME.matcher(words[1]).matches()) {
-            throw new IllegalArgumentException("the line of a store is incomplete");
+            throw new IllegalArgumentException("the line that describes a store is incomplete");
         }
         return new KnownStore(
                 HexFormat.fromHexDigitsToLong(words[0]),

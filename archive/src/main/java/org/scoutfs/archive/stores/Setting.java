@@ -2,21 +2,24 @@ package org.scoutfs.archive.stores;
 
 import java.util.Locale;
 
-/** A number that the volume keeps for its archive. The option of the same name overrides it for one process. */
+/**
+ * A numeric archive setting that the volume keeps. The command-line option of the same name overrides it for one
+ * process.
+ */
 public enum Setting {
-    /** Files are released when they were not used for so many seconds. */
+    /** The number of seconds without use after which a file is released. */
     RELEASE_AFTER(-1),
-    /** Files are released when the data device is so many percent full. */
+    /** The usage of the data device, in percent, at which releasing for space starts. */
     HIGH_WATER(101),
-    /** Releasing for space ends at so many percent. */
+    /** The usage of the data device, in percent, at which releasing for space stops. */
     LOW_WATER(-1),
-    /** Files that were used within so many seconds are not released for space. */
+    /** The number of seconds after its last use during which a file is not released for space. */
     KEEP(600),
-    /** A file is copied when it was unchanged for so many seconds. */
+    /** The number of seconds for which a file must be unchanged before it is copied. */
     SETTLE(10),
-    /** Prune keeps what was removed or overwritten within so many seconds. */
+    /** The number of seconds for which prune keeps the copies of removed or overwritten files. */
     KEEP_PAST(24 * 3600),
-    /** Writers wait for space until no room was made for so many seconds. With 0 they do not wait. */
+    /** The number of seconds that writers wait for space while no room is being made. With 0, they do not wait. */
     SPACE_WAIT(60);
 
     private final long unset;
@@ -25,12 +28,12 @@ public enum Setting {
         this.unset = unset;
     }
 
-    /** Returns the value that holds if neither the volume nor an option gives one. */
+    /** Returns the default value, which applies if neither the volume nor an option gives one. */
     public long unset() {
         return unset;
     }
 
-    /** Returns its name in the stored settings and in options, such as {@code high-water}. */
+    /** Returns the setting's name in the stored settings and in options, such as {@code high-water}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

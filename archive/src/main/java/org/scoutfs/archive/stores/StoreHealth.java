@@ -10,23 +10,26 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.transfer.Awaited;
 import org.scoutfs.host.Host;
 
-/** Whether one store answers, and how fast. All threads. */
+/** Tracks whether one store answers, and how fast. Thread-safe. */
 final class StoreHealth {
-    /** A store whose calls have made no progress for so long is asked after the others. */
+    /** A store whose calls have made no progress for this long is tried after the other stores. */
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A store whose calls have made no progress for so long counts as down. */
+    /** A store whose calls have made no progress for this long counts as down. */
     static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A store that has failed is left alone for so long. */
+    /** How long after a failure a store is not probed. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Limits the threads that a store which hangs for ever can keep. */
+    /** The maximum number of calls in flight. It limits the threads that a hanging store can block. */
     private static final int MAX_CALLS = 256;
 
     private static final long SLOWEST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Each choice makes a store look faster by this part, so that a slow one is tried again now and then. */
+    /**
+     * Each choice among stores lowers a store's mean read time by one part in this number, so that a slow store is
+     * retried now and then.
+     */
     private static final int FORGETTING = 64;
 
     private final ArchiveStore store;
@@ -38,7 +41,7 @@ final class StoreHealth {
     private volatile @Nullable IOException failure;
     private volatile long failedNanos;
 
-    /** The mean time of the latest reads. A measurement that is lost in a race does no harm. */
+    /** The mean duration of the latest reads. Updates are not atomic, because a lost measurement does no harm. */
     private volatile long readNanos;
 
     @GuardedBy("this")
@@ -47,14 +50,21 @@ final class StoreHealth {
     @GuardedBy("this")
     private long seenNanos;
 
-    /** @param alone whether it is the only store, so that nothing is gained by avoiding it */
+    /**
+     * Creates the tracker.
+     *
+     * @param alone whether this is the only store, so that nothing is gained by avoiding it
+     */
     StoreHealth(ArchiveStore store, Host host, boolean alone) {
         this.store = store;
         this.host = host;
         this.alone = alone;
     }
 
-    /** Returns for how long calls have been in flight without any of them ending, as far as this was asked. */
+    /**
+     * Returns for how long calls have been in flight without any of them ending. The time counts from when this method
+     * first saw the stall.
+     */
     synchronized long stalledNanos() {
         long now = host.clock().nanoTime();
         long progress = store.activity().progress();
@@ -63,41 +73,42 @@ final class StoreHealth {
             seenNanos = now;
         }
         if (now - seenNanos >= SLOW_NANOS) {
-            // One long call, such as the sync of a large object, is no stall if the store answers another one.
+            // Probe the store: one long call, such as the sync of a large object, is no stall if others are answered.
             startProbe();
         }
         return now - seenNanos;
     }
 
-    /** Whether reads wait for the limit on bandwidth, while the store itself answers. */
+    /** Whether reads are slow only because of the bandwidth limit, while the store itself answers. */
     boolean isOnlyLimited() {
         return store.links().down().isHoldingBack() && stalledNanos() < SLOW_NANOS;
     }
 
     /**
-     * Whether a read that takes long is better waited for than repeated elsewhere. If the store answers other calls,
-     * the link of this host may be full, and a second read would only fill it more. A waiting program takes that
-     * chance.
+     * Whether to keep waiting for a slow read instead of repeating it in another store. If the store answers other
+     * calls, this host's network link may be full, and a second read would only add to the load. For a waiting program,
+     * the second read is worth that risk.
      */
     boolean isOnlyBusy(long waitedNanos) {
         return isOnlyLimited()
                 || !Awaited.isNow() && waitedNanos < StoreSet.TIMEOUT_NANOS && stalledNanos() < 2 * SLOW_NANOS;
     }
 
-    /** Whether it has failed a moment ago. */
+    /** Whether the store has failed within the last few seconds. */
     boolean isPaused() {
         return failure != null && host.clock().nanoTime() - failedNanos < PAUSE_NANOS;
     }
 
     /**
-     * Returns why it is not to be asked now; null if it may be. A store that has failed is probed in the background.
+     * Returns why the store should be avoided now; null if it may be used, and always for the only store. A store that
+     * has failed is probed in the background.
      */
     @Nullable
     IOException whyDown() {
         return alone ? null : whyNoAnswer();
     }
 
-    /** Returns why it does not answer, also if it is the only store; null if it does. */
+    /** Returns why the store does not answer, even if it is the only store; null if it answers. */
     @Nullable
     IOException whyNoAnswer() {
         IOException why = alone ? null : failure;
@@ -147,12 +158,15 @@ final class StoreHealth {
         readNanos = SLOWEST_NANOS;
     }
 
-    /** Returns how long the next read may take. */
+    /** Returns the expected duration of the next read. */
     long expectedNanos() {
         return whyDown() != null ? Long.MAX_VALUE : stalledNanos() >= SLOW_NANOS ? SLOWEST_NANOS + 1 : readNanos;
     }
 
-    /** As {@link #expectedNanos}, before a choice among stores. */
+    /**
+     * Returns {@link #expectedNanos} for a choice among stores, and lowers the mean read time a little, so that a slow
+     * store is eventually retried.
+     */
     long choose() {
         long expected = expectedNanos();
         long mean = readNanos;
@@ -160,7 +174,7 @@ final class StoreHealth {
         return expected;
     }
 
-    /** Whether calls run on the thread of the caller. */
+    /** Whether this is the only store. Its calls then run on the caller's thread. */
     boolean isAlone() {
         return alone;
     }

@@ -13,7 +13,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
-/** Opens the stores of a command or an agent, all at once, so that one that hangs does not keep it from the others. */
+/** Opens the stores of a command or an agent in parallel, so that a store that hangs does not block the others. */
 public final class StoreOpener {
     private final Places places;
     private final Host host;
@@ -28,10 +28,18 @@ public final class StoreOpener {
         ArchiveStore open(String place) throws IOException;
     }
 
-    /** @param id 0 if it is not known */
+    /**
+     * A store to open.
+     *
+     * @param id the id that the store must have; 0 if it is not known
+     */
     private record Wanted(String place, long id) {}
 
-    /** @param timeoutNanos how long it waits for further stores once one is open */
+    /**
+     * Creates an opener.
+     *
+     * @param timeoutNanos how long to wait for the other stores once one store is open
+     */
     public StoreOpener(Places places, Host host, long timeoutNanos) {
         this.places = places;
         this.host = host;
@@ -39,9 +47,9 @@ public final class StoreOpener {
     }
 
     /**
-     * Opens stores that the user has named.
+     * Opens the stores that the user has named.
      *
-     * @param settings tell which store was in a place that cannot be opened
+     * @param settings used to identify the store of a place that cannot be opened
      */
     public StoreOpener openNamed(List<String> named, ArchiveSettings settings) throws FsException, IOException {
         open(named.stream().map(place -> new Wanted(place, 0)).toList());
@@ -49,7 +57,7 @@ public final class StoreOpener {
         return this;
     }
 
-    /** Finds out which stores were in the places that cannot be opened. */
+    /** Looks up in the settings which stores belong to the places that could not be opened. */
     public void identifyMissing(ArchiveSettings settings) {
         missing.replaceAll(store -> {
             KnownStore known = settings.called(store.place());
@@ -67,7 +75,7 @@ public final class StoreOpener {
         return this;
     }
 
-    /** Leaves out the stores that were retired or given up, and returns them. */
+    /** Closes and drops the stores that are retired or lost, and returns them. */
     public List<KnownStore> dropEnded(ArchiveSettings settings) {
         List<KnownStore> ended = settings.stores().stream()
                 .filter(store -> store.state().isEnded() && !store.state().isUsable())
@@ -96,7 +104,7 @@ public final class StoreOpener {
         return List.copyOf(missing);
     }
 
-    /** The set owns the stores from here on. */
+    /** Returns a set of the opened stores. The set owns them from now on, and closes them. */
     public StoreSet toSet(ArchiveSettings settings) {
         return new StoreSet(opened, placesById, missing, settings, host);
     }
@@ -127,12 +135,17 @@ public final class StoreOpener {
         }
     }
 
-    /** @param id of the store that has to be there; 0 for any */
+    /**
+     * Opens the store in a place, and checks its id.
+     *
+     * @param id the id that the store must have; 0 accepts any store
+     */
     static ArchiveStore open(Places places, String place, long id) throws IOException {
         ArchiveStore store = places.open(place);
         if (id != 0 && store.id() != id) {
             store.close();
-            throw new IOException(store.location() + " is another store now");
+            throw new IOException(
+                    store.location() + " is another store now, and not the one that the volume expects there");
         }
         return store;
     }
@@ -151,7 +164,10 @@ public final class StoreOpener {
         }
     }
 
-    /** Two stores that use the same attribute of files would take each other's records away. */
+    /**
+     * Refuses a store that keeps its records in the same file attribute as an open store, because the two would
+     * overwrite each other's records.
+     */
     private void requireApart(ArchiveStore store) throws FsException {
         for (ArchiveStore other : opened) {
             if (other.recordName().equals(store.recordName())) {
@@ -159,8 +175,8 @@ public final class StoreOpener {
                         Errno.EINVAL,
                         other.id() == store.id()
                                 ? other.location() + " and " + store.location() + " are the same store"
-                                : "of several stores only one can be of version 1 or 2: make " + store.location()
-                                        + " anew with 'scoutfs archive init'");
+                                : "only one of a volume's stores can have store version 1 or 2: create "
+                                        + store.location() + " again with 'scoutfs archive init'");
             }
         }
     }

@@ -37,11 +37,14 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
- * The stores that one command, or one session of an agent, works with. It does not change, but for the {@link Traffic}
- * of its stores: an agent begins a new session when other settings of the volume do. All threads.
+ * The stores that one command, or one session of an agent, works with. Only the {@link Traffic} of its stores can
+ * change; when other settings of the volume change, an agent begins a new session. Thread-safe.
  */
 public final class StoreSet implements AutoCloseable {
-    /** How long a call waits for a store without an alternative. That is a little longer than a bucket is retried. */
+    /**
+     * How long a call waits for a store if no other store can replace it. This is a little longer than the retries of a
+     * bucket take.
+     */
     public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(130);
 
     private final List<ArchiveStore> stores;
@@ -56,10 +59,10 @@ public final class StoreSet implements AutoCloseable {
     /**
      * A store that could not be opened.
      *
-     * @param id 0 if the volume does not know which store that place has
+     * @param id the store's id; 0 if the volume does not know which store is in that place
      */
     public record Missing(String place, long id, IOException why) {
-        /** Returns the failure of a command that needs this store. */
+        /** Returns the exception for a command that cannot work without this store. */
         public FsException failure() {
             Errno errno = why.getCause() instanceof AccessDeniedException
                     ? Errno.EACCES
@@ -67,7 +70,7 @@ public final class StoreSet implements AutoCloseable {
             return new FsException(errno, Reason.of(why), why);
         }
 
-        /** Returns the sentence of a command that works without this store. */
+        /** Returns the warning for a command that continues without this store. */
         public String remark() {
             return "going on without the store " + Storages.withoutOptions(place) + ": " + Reason.of(why);
         }
@@ -84,13 +87,17 @@ public final class StoreSet implements AutoCloseable {
         T run() throws IOException;
     }
 
-    /** As {@link Call}, without a result. */
+    /** A {@link Call} without a result. */
     @FunctionalInterface
     public interface Step {
         void run() throws IOException;
     }
 
-    /** @param places by which the stores were opened, by their ids */
+    /**
+     * Creates a set of open stores.
+     *
+     * @param places the places through which the stores were opened, by store id
+     */
     StoreSet(
             List<ArchiveStore> stores,
             Map<Long, String> places,
@@ -112,18 +119,26 @@ public final class StoreSet implements AutoCloseable {
         }
     }
 
-    /** Whether a store was opened in the place that the volume knows. Another place may have a replica of it. */
+    /**
+     * Whether a store was opened in the place that the volume's settings name. A different place may hold only a
+     * replica of the store.
+     */
     public boolean isInKnownPlace(ArchiveStore store) {
         KnownStore known = settings.store(store.id());
         return known != null && known.place().equals(places.get(store.id()));
     }
 
-    /** Whether a release accepts the server's checksum of a copy in a store. */
+    /**
+     * Whether a file may be released on the server's checksum of its copy in this store, without reading the copy back.
+     */
     public boolean acceptsChecksum(ArchiveStore store) {
         return trafficSettings.traffic(store.id()).acceptsChecksum();
     }
 
-    /** Takes the {@link Traffic} of the stores from some settings, which may be later than those of the set. */
+    /**
+     * Applies the {@link Traffic} limits in the given settings, which may be newer than those of this set, to the
+     * stores.
+     */
     public void applyTraffic(ArchiveSettings latest) {
         trafficSettings = latest;
         for (ArchiveStore store : stores) {
@@ -143,12 +158,12 @@ public final class StoreSet implements AutoCloseable {
         return stores;
     }
 
-    /** Returns null if that store is not open. */
+    /** Returns the open store with this id, or null if there is none. */
     public @Nullable ArchiveStore store(long id) {
         return stores.stream().filter(store -> store.id() == id).findFirst().orElse(null);
     }
 
-    /** Returns how a store is called in messages. */
+    /** Returns the name of a store for messages. */
     public String shown(long id) {
         KnownStore known = settings.store(id);
         ArchiveStore open = store(id);
@@ -165,7 +180,7 @@ public final class StoreSet implements AutoCloseable {
         return missing;
     }
 
-    /** Returns why the store with this id is not open, if it belongs to the set; else null. */
+    /** Returns why the store with this id could not be opened; null if it is open or does not belong to this set. */
     public @Nullable IOException whyMissing(long id) {
         return missing.stream()
                 .filter(store -> store.id == id || store.id == 0 && store(id) == null && settings.store(id) == null)
@@ -174,7 +189,11 @@ public final class StoreSet implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** @throws FsException if a store could not be opened */
+    /**
+     * Returns this set if all its stores are open.
+     *
+     * @throws FsException if a store could not be opened; the set is then closed
+     */
     public StoreSet requireAll() throws FsException {
         if (!missing.isEmpty()) {
             close();
@@ -184,8 +203,10 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * @param remarks gets a sentence for each store that could not be opened
-     * @throws FsException if no store is open
+     * Returns this set, unless all its stores are missing.
+     *
+     * @param remarks receives a warning for each store that could not be opened
+     * @throws FsException if no store could be opened
      */
     public StoreSet requireAny(Consumer<String> remarks) throws FsException {
         missing.stream()
@@ -197,7 +218,7 @@ public final class StoreSet implements AutoCloseable {
         return this;
     }
 
-    /** Returns the failure of a command that needs a store, on a volume that knows none. */
+    /** Returns the exception for a command that needs a store, on a volume that has none. */
     public static FsException noStore(String mountPath) {
         return new FsException(
                 Errno.ENOENT,
@@ -217,7 +238,10 @@ public final class StoreSet implements AutoCloseable {
         return host;
     }
 
-    /** Returns the open stores that the agents of a volume keep, by their ids. A retiring one gets no copies. */
+    /**
+     * Returns the open stores that the volume owns, sorted by id. They include retiring stores, although these get no
+     * new copies.
+     */
     public List<ArchiveStore> targets(Volume volume) {
         return stores.stream()
                 .filter(store -> Ownership.isOwner(volume, store))
@@ -225,7 +249,7 @@ public final class StoreSet implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether a store is only read any more. */
+    /** Whether a store gets no new copies, and is only read. */
     public boolean isRetiring(ArchiveStore store) {
         return !isActive(store.id());
     }
@@ -236,9 +260,9 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * Returns the ids of the stores that a file needs a copy in unless its rule names some. A store that is not open
-     * counts too, as 0 if its id is not known, and so does one that the volume has yet to adopt. A store that is only
-     * lent counts if the volume has no other.
+     * Returns the ids of the stores in which a file needs a copy, unless its rule names other stores. They include
+     * stores that are not open (as 0 if the id is unknown) and stores that the volume has yet to adopt. A store that is
+     * only lent to the volume counts if the volume has no other.
      */
     public Set<Long> wanted(Volume volume) throws FsException {
         Set<Long> wanted = new TreeSet<>();
@@ -254,33 +278,43 @@ public final class StoreSet implements AutoCloseable {
         return wanted;
     }
 
-    /** Returns the ids of the stores whose copies do not count. A store that the user has named for a command does. */
+    /**
+     * Returns the ids of the stores whose copies do not count. The copies in a store that the user has named for a
+     * command always count.
+     */
     public Set<Long> unusable() {
         Set<Long> unusable = settings.unusable();
         unusable.removeIf(id -> store(id) != null);
         return unusable;
     }
 
-    /** Returns what a retired store has left in an open one; null if there is no such thing. */
+    /**
+     * Returns what an open store has inherited from the retired store with this id; null if no open store is its heir.
+     */
     public @Nullable Inheritance inheritance(long retired) {
         return inherited.get(retired);
     }
 
-    /** Returns what retired stores have left in the open ones. */
+    /** Returns all that the open stores have inherited from retired stores. */
     public List<Inheritance> inheritances() {
         return List.copyOf(inherited.values());
     }
 
     StoreHealth health(ArchiveStore store) {
-        return Objects.requireNonNull(health.get(store.id()), "the store is not of this set");
+        return Objects.requireNonNull(health.get(store.id()), "the store does not belong to this set");
     }
 
-    /** Returns why one of several stores is to be left alone for now; null if it answers. It never waits. */
+    /**
+     * Returns why a store should be avoided for now; null if it answers, or if it is the only store. It never waits.
+     */
     public @Nullable IOException whyDown(ArchiveStore store) {
         return health(store).whyDown();
     }
 
-    /** As {@link #whyDown}, but also of an only store that hangs. Only a caller that polls learns of that. */
+    /**
+     * Returns why a store does not answer, like {@link #whyDown}, but also if the only store hangs. A hang is detected
+     * only if the caller polls.
+     */
     @Nullable
     IOException whyNoAnswer(ArchiveStore store) {
         return health(store).whyNoAnswer();
@@ -290,7 +324,10 @@ public final class StoreSet implements AutoCloseable {
         return whyDown(store) != null;
     }
 
-    /** Returns the stores that answer within seconds; all if none does, so that the caller learns why. */
+    /**
+     * Returns the stores that answer within seconds. If none does, it returns all stores, so that the caller gets their
+     * errors.
+     */
     public List<ArchiveStore> answering() {
         List<ArchiveStore> answering = new ArrayList<>();
         for (ArchiveStore store : stores.size() == 1 ? List.<ArchiveStore>of() : stores) {
@@ -301,18 +338,18 @@ public final class StoreSet implements AutoCloseable {
                 });
                 answering.add(store);
             } catch (IOException e) {
-                // The others stand in for it.
+                // Skip this store, because the others can replace it.
             }
         }
         return answering.isEmpty() ? stores : answering;
     }
 
-    /** Whether a store has failed a moment ago, so that even a reader without another copy should not ask it yet. */
+    /** Whether a store has failed a moment ago, so that even a reader without another copy should not try it yet. */
     public boolean isPaused(ArchiveStore store) {
         return health(store).isPaused();
     }
 
-    /** Returns for how long a store has not ended any of its calls. Only a caller that polls gets a true figure. */
+    /** Returns for how long none of a store's calls has ended. The figure is accurate only if the caller polls. */
     public long stalledNanos(ArchiveStore store) {
         return health(store).stalledNanos();
     }
@@ -329,7 +366,10 @@ public final class StoreSet implements AutoCloseable {
         return some.stream().sorted(Comparator.comparing(expected::get)).toList();
     }
 
-    /** Returns the link out of a distant store, if there is one. It sets the pace of work that may read any store. */
+    /**
+     * Returns the download link of a remote store if there is one, else that of any working store. It paces work that
+     * may read from any store.
+     */
     public StoreLink slowestLink() {
         return stores.stream()
                 .filter(store -> !isDown(store))
@@ -339,7 +379,10 @@ public final class StoreSet implements AutoCloseable {
                 .orElseGet(StoreLink::serial);
     }
 
-    /** Returns the store to read from, without counting that as a choice. */
+    /**
+     * Returns the best store to read from. Unlike {@link #bestFirst}, it does not change the speed estimates of the
+     * stores.
+     */
     public ArchiveStore best(List<ArchiveStore> some) {
         Map<ArchiveStore, Long> expected = new HashMap<>();
         some.forEach(store -> expected.put(store, health(store).expectedNanos()));
@@ -347,15 +390,15 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * Makes a call for a thread that also works for other stores.
+     * Calls a store with a timeout, for a thread that also works for other stores and so must not hang.
      *
-     * @throws IOException also if the store does not answer in time
+     * @throws IOException if the call fails, or the store does not answer in time
      */
     public <T> T call(ArchiveStore store, Call<T> call) throws IOException {
         return call(store, TIMEOUT_NANOS, false, call);
     }
 
-    /** As {@link #call(ArchiveStore, Call)}. */
+    /** Runs a step without a result, in the same way as {@link #call(ArchiveStore, Call)}. */
     public void run(ArchiveStore store, Step step) throws IOException {
         call(store, () -> {
             step.run();
@@ -363,7 +406,10 @@ public final class StoreSet implements AutoCloseable {
         });
     }
 
-    /** As {@link #call(ArchiveStore, Call)}, for a caller that can do without the answer and gives it seconds. */
+    /**
+     * Calls a store like {@link #call(ArchiveStore, Call)}, but waits only a few seconds. It is for callers that can do
+     * without the answer.
+     */
     public <T> T callBriefly(ArchiveStore store, Call<T> call) throws IOException {
         IOException down = whyDown(store);
         if (down != null) {
@@ -372,7 +418,11 @@ public final class StoreSet implements AutoCloseable {
         return call(store, StoreHealth.SLOW_NANOS, false, call);
     }
 
-    /** @param reads whether the call reads contents, and so may take long on a full link */
+    /**
+     * Calls a store, and updates its health if the call fails or times out.
+     *
+     * @param reads whether the call reads contents, and so may take long on a busy link
+     */
     private <T> T call(ArchiveStore store, long timeoutNanos, boolean reads, Call<T> call) throws IOException {
         StoreHealth own = health(store);
         Attempts<ArchiveStore, T> attempt = new Attempts<>(host.clock());
@@ -402,12 +452,12 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * Opens some contents for reading.
+     * Opens a reader for the contents that the given copies hold.
      *
-     * @param copies in the order of the stores
+     * @param copies the copies, in the order of their stores
      * @param absent why a store that may have another copy is not open; null if there is no such store
-     * @param damage gets each copy that turns out to be damaged, also if another one is sound
-     * @throws IOException as the reads of a {@link CopyReader}
+     * @param damage is called for each copy that turns out to be damaged, even if another one is sound
+     * @throws IOException if no copy can be opened; see {@link CopyReader} for the kinds of failure
      */
     public CopyReader read(
             List<Copy> copies,
@@ -418,17 +468,18 @@ public final class StoreSet implements AutoCloseable {
         return new CopyReader(this, copies, access, absent, damage);
     }
 
-    /** As the other, for a caller that notes no damage. */
+    /** Opens a reader for the given copies, for a caller that does not record damage. */
     public CopyReader read(List<Copy> copies, CopyAccess access) throws IOException {
         return read(copies, access, null, (_, _) -> {});
     }
 
     /**
-     * Reads small files that are neighbours in packs with few requests. Another store stands in for one that is cold,
-     * slow or down. It orders and reports nothing: what it leaves out is for a {@link CopyReader}, which says why.
+     * Reads small files that are neighbours in packs, with few requests. If a store is cold, slow or down, another one
+     * is used. This method orders no restores and reports no errors: the caller reads the files that are left out with
+     * a {@link CopyReader}, which gives the reason.
      *
      * @param files the copies of each file, by inode number
-     * @return the contents that were found sound, by inode number
+     * @return the contents that were read and verified, by inode number
      */
     public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files) {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
@@ -465,8 +516,8 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * Gives the stores of a volume its settings, so that a restore finds them. A store that fails gets them from its
-     * next agent.
+     * Writes the settings into the stores that the volume owns, so that a restore finds them. A store that fails gets
+     * them later from an agent.
      */
     public void publish(Volume volume, ArchiveSettings changed, AgentLog log) {
         for (ArchiveStore store : answering()) {
@@ -475,8 +526,8 @@ public final class StoreSet implements AutoCloseable {
                     changed.copyTo(store);
                 }
             } catch (IOException e) {
-                log.problem("the store " + shown(store.id()) + " gets the settings when an agent can write to it: "
-                        + Reason.of(e));
+                log.problem("cannot write the settings to the store " + shown(store.id())
+                        + "; an agent will write them later: " + Reason.of(e));
             }
         }
     }

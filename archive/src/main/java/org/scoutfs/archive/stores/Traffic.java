@@ -3,30 +3,34 @@ package org.scoutfs.archive.stores;
 import java.util.List;
 
 /**
- * How an administrator has limited the traffic with one store.
+ * An administrator's limits on the traffic with one store.
  *
- * @param upBytesPerSecond the limit of each process for contents that go into the store; 0 for none
- * @param downBytesPerSecond the same for contents that come out of it
- * @param acceptsChecksum whether a release accepts the server's checksum of a copy instead of reading it back
+ * @param upBytesPerSecond the rate at which each process may write contents into the store; 0 for no limit
+ * @param downBytesPerSecond the rate at which each process may read contents from the store; 0 for no limit
+ * @param acceptsChecksum whether a file may be released on the server's checksum of its copy, without reading the copy
+ *     back
  */
 public record Traffic(long upBytesPerSecond, long downBytesPerSecond, boolean acceptsChecksum) {
     public static final Traffic UNLIMITED = new Traffic(0, 0, false);
 
-    /** With less, a waiting program would get nothing for many seconds after each request of another one. */
+    /**
+     * The lowest limit that may be set. With a lower one, each request of one program would block other waiting
+     * programs for many seconds.
+     */
     public static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
     private static final String UP = "up=";
     private static final String DOWN = "down=";
     private static final String CHECKSUM = "check=checksum";
 
-    /** Returns the words that follow the place in the line of a store, each after a blank. */
+    /** Returns the words that follow the place in a store's line of the settings, each with a leading space. */
     String encode() {
         return (upBytesPerSecond == 0 ? "" : " " + UP + upBytesPerSecond)
                 + (downBytesPerSecond == 0 ? "" : " " + DOWN + downBytesPerSecond)
                 + (acceptsChecksum ? " " + CHECKSUM : "");
     }
 
-    /** Unknown words are ignored. */
+    /** Parses the words that {@link #encode} returns. Unknown words are ignored. */
     static Traffic decode(List<String> words) {
         return new Traffic(number(words, UP), number(words, DOWN), words.contains(CHECKSUM));
     }

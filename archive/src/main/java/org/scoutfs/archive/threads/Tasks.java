@@ -6,11 +6,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import org.scoutfs.error.FsException;
 
-/** Results of the threads of an executor. */
+/** Waits for the results of tasks that run in an executor. */
 public final class Tasks {
     private Tasks() {}
 
-    /** What a task has made, or has thrown. */
+    /**
+     * Waits for a task and returns its result. Rethrows its FsException, IOException or RejectedExecutionException, and
+     * wraps any other failure in an IllegalStateException.
+     */
     public static <T> T await(Future<T> future) throws FsException, IOException, InterruptedException {
         try {
             return future.get();

@@ -14,23 +14,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
- * Threads with one queue, which are started when tasks need them, up to some number. Their callers bound the queue.
- * Unlike the JDK's pools, they run in simulations.
+ * A thread pool with one queue, which starts threads on demand up to a limit. The callers must limit the length of the
+ * queue. Unlike the JDK's pools, it runs in simulations.
  */
 public final class Workers extends AbstractExecutorService implements AutoCloseable {
     private static final Runnable END = new FutureTask<>(() -> true);
 
-    /** So many threads stay when there is no work. */
+    /** The number of threads that are kept when there is no work. */
     private static final int IDLE_THREADS = 4;
 
     private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
     private final AtomicInteger running = new AtomicInteger();
 
-    /** The threads that take tasks. */
+    /** The number of threads that take tasks from the queue. */
     @GuardedBy("this")
     private int threads;
 
-    /** The tasks that wait or run. */
+    /** The number of tasks that are queued or running. */
     @GuardedBy("this")
     private int tasks;
 
@@ -39,7 +39,11 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
     private final BiConsumer<String, Runnable> start;
     private volatile boolean shutdown;
 
-    /** @param start starts a thread with a name */
+    /**
+     * Creates a pool of at most {@code count} threads.
+     *
+     * @param start starts a thread with a given name
+     */
     public Workers(String name, int count, BiConsumer<String, Runnable> start) {
         this.name = name;
         this.count = count;
@@ -78,7 +82,7 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
     @Override
     public void execute(Runnable task) {
         if (shutdown) {
-            throw new RejectedExecutionException("the threads are ending");
+            throw new RejectedExecutionException("the thread pool is shutting down");
         }
         int number = countTask();
         queue.add(task);
@@ -94,7 +98,7 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
         queue.addAll(Collections.nCopies(count, END));
     }
 
-    /** Tasks that have begun are not interrupted. */
+    /** Shuts the pool down and returns the queued tasks. Tasks that have begun are not interrupted. */
     @Override
     public List<Runnable> shutdownNow() {
         List<Runnable> left = new ArrayList<>();
@@ -113,7 +117,10 @@ public final class Workers extends AbstractExecutorService implements AutoClosea
         return shutdown && running.get() == 0;
     }
 
-    /** Does not wait: a thread may be in the kernel for contents that never come. Poll {@link #isTerminated}. */
+    /**
+     * Returns at once, because a thread may be blocked in the kernel for contents that never come. Poll
+     * {@link #isTerminated} instead.
+     */
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
         return isTerminated();

@@ -1,6 +1,6 @@
 /**
  * The thread pool of the archive. {@code Workers} starts its threads through the host, so it also runs in simulations.
- * {@code Tasks} waits for a result, and throws what the task has thrown.
+ * {@code Tasks} waits for the result of a task, and passes on its failure.
  */
 @NullMarked
 package org.scoutfs.archive.threads;

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the numbered steps that a thread will ask for next, as far as a link has slots. The steps are the parts of an
- * object, or the files of a list. One thread.
+ * Runs ahead, in the background, the numbered steps whose results a thread will need next, as far as a link has free
+ * slots. The steps are the parts of an object, or the files of a list. Not thread-safe.
  *
  * @param <T> the result of a step
  */
@@ -15,18 +15,20 @@ public final class Ahead<T> implements AutoCloseable {
     private final StoreLink link;
     private final Steps<T> steps;
     private final Map<Long, Transfer<T>> started = new HashMap<>();
-    /** The result of this one may lie in the memory of its slot. */
+    /**
+     * The transfer whose result was returned last. It stays open, because that result may be in the memory of its slot.
+     */
     private @Nullable Transfer<T> taken;
 
-    /** Which steps there are, and how they are done. */
+    /** Defines which steps exist, and how to run them. */
     public interface Steps<T> {
-        /** Returns the first step at or after a number that is to be done ahead; -1 if there is none. */
+        /** Returns the first step at or after {@code from} that should run ahead; -1 if there is none. */
         long next(long from);
 
         /** Returns the memory that a step needs. */
         long bytes(long step);
 
-        /** Does a step. It is called on other threads, for several steps at once. */
+        /** Runs a step. It is called on other threads, for several steps at once. */
         T run(long step, StoreLink.Slot slot) throws IOException;
     }
 
@@ -35,15 +37,16 @@ public final class Ahead<T> implements AutoCloseable {
         this.steps = steps;
     }
 
-    /** Whether a step was started, and not taken yet. */
+    /** Whether a step was started and its result has not been taken yet. */
     public boolean has(long step) {
         return started.containsKey(step);
     }
 
     /**
-     * Starts the steps that follow one, and waits for that one. The result is valid until the next call.
+     * Starts the steps after {@code step}, then waits for the result of {@code step}. The result is valid until the
+     * next call.
      *
-     * @return null if that step was not started, so that the caller has to do it
+     * @return null if that step was not started, so that the caller has to run it
      */
     public @Nullable T take(long step) throws IOException {
         closeTaken();
@@ -53,7 +56,10 @@ public final class Ahead<T> implements AutoCloseable {
         return transfer == null ? null : transfer.await();
     }
 
-    /** A slow caller keeps no more results than the link has transfers. */
+    /**
+     * Starts the steps after the given one. The link's depth limits their number, so that results do not pile up for a
+     * slow caller.
+     */
     private void startAfter(long step) {
         for (long next = steps.next(step + 1); next >= 0 && started.size() <= link.depth(); ) {
             long number = next;

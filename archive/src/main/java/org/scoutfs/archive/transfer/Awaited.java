@@ -2,18 +2,22 @@ package org.scoutfs.archive.transfer;
 
 import java.util.function.BooleanSupplier;
 
-/** Says whether a program waits for the work of the present thread. Its transfers then go first. */
+/** Tracks whether a program is waiting for the work of the current thread. The transfers of such work have priority. */
 public final class Awaited {
     private static final ScopedValue<BooleanSupplier> NOW = ScopedValue.newInstance();
 
     private Awaited() {}
 
-    /** @param awaited is asked before each transfer of the work, since a program may begin to wait later */
+    /**
+     * Runs work on this thread, with a test for whether a program waits for it.
+     *
+     * @param awaited is called before each transfer of the work, because a program may begin to wait later
+     */
     public static void run(BooleanSupplier awaited, Runnable work) {
         ScopedValue.where(NOW, awaited).run(work);
     }
 
-    /** Returns work for another thread, which is awaited whenever that of this thread is. */
+    /** Wraps work for another thread, so that it counts as awaited whenever the work of this thread does. */
     public static Runnable handOver(Runnable work) {
         if (!NOW.isBound()) {
             return work;

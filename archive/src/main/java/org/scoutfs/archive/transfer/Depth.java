@@ -3,29 +3,39 @@ package org.scoutfs.archive.transfer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out how many transfers of one link should be in flight. While each of them takes about as long as with fewer,
- * more of them raise the rate. Once the network, the server or the processors are the limit, each takes longer instead.
- * So the depth settles at two or three times the number that fills the link. Its link's lock guards it.
+ * Finds out how many transfers of one link should be in flight: the link's depth. As long as each transfer takes about
+ * as long as it does with fewer in flight, adding more raises the rate. Once the network, the server or the processors
+ * are the limit, each takes longer instead. So the depth settles at two or three times the number that saturates the
+ * link. Guarded by the link's lock.
  */
 final class Depth {
     static final int MIN = 2;
     static final int FIRST = 8;
     static final int MAX = 64;
 
-    /** The depth grows while transfers take less than so many times their shortest time, and shrinks above the next. */
+    /**
+     * The depth grows while transfers take less than this multiple of their best time. It shrinks above
+     * {@link #SHRINK_ABOVE}.
+     */
     private static final int GROW_BELOW = 2;
 
     private static final int SHRINK_ABOVE = 3;
 
-    /** A program that begins to wait shares the link with the transfers in flight, so these have to be short. */
+    /**
+     * The depth grows only while transfers take less than this. They must be short, because a program that begins to
+     * wait shares the link with them.
+     */
     private static final long GROW_BELOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long SHRINK_ABOVE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Smaller transfers take the time of a request, whatever their size. */
+    /** Smaller transfers count as having this size, because their time is that of one request, whatever their size. */
     private static final long SMALL_BYTES = 64 << 10;
 
-    /** The nanoseconds for a byte, lately and at best, by the highest bit of the size. 0 is unknown. */
+    /**
+     * The recent and the best time per byte in nanoseconds, for each power of two of the transfer size. 0 means
+     * unknown.
+     */
     private final double[] recent = new double[Long.SIZE];
 
     private final double[] best = new double[Long.SIZE];
@@ -36,6 +46,8 @@ final class Depth {
     }
 
     /**
+     * Adjusts the depth to the time that a transfer took.
+     *
      * @param startDepth the depth when the transfer began
      * @param wasFull whether another transfer was refused while this one ran
      */
@@ -43,7 +55,7 @@ final class Depth {
         long counted = Math.max(SMALL_BYTES, bytes);
         int size = Long.numberOfLeadingZeros(counted);
         double cost = (double) Math.max(1, nanos) / counted;
-        // At the least depth no queue of ours is to blame for the time, so it is that of the link itself.
+        // At the minimum depth our own transfers cause no queueing, so the time is that of the link itself.
         boolean anew = best[size] == 0 || startDepth == MIN;
         recent[size] = anew ? cost : recent[size] + (cost - recent[size]) / 4;
         best[size] = anew ? cost : Math.min(best[size], recent[size]);

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The {@link Ahead.Steps} of a list: each item is a step, and has its index as the number.
+ * The {@link Ahead.Steps} of a list: each item is a step, and its index is the step's number.
  *
- * @param bytes gives the bytes that an item moves. One with 0, or with more than 64 MiB, is left out
+ * @param bytes returns how many bytes an item transfers. An item with 0 bytes or more than 64 MiB is not run ahead.
  */
 public record ListAhead<I, T>(List<I> items, ToLongFunction<I> bytes, Step<I, T> step) implements Ahead.Steps<T> {
-    /** A larger file has enough parts to fill a link by itself. */
+    /** The size of the largest item that is run ahead. A larger file has enough parts to fill a link by itself. */
     private static final long MAX_BYTES = 64L << 20;
 
-    /** A step holds at most two parts of a file, or a batch of small files. */
+    /** The most memory that a step reserves. It holds at most two parts of a file, or a batch of small files. */
     private static final long MAX_MEMORY_BYTES = 16L << 20;
 
     /** Does the work for one item. */
@@ -26,7 +26,10 @@ public record ListAhead<I, T>(List<I> items, ToLongFunction<I> bytes, Step<I, T>
         return bytes.applyAsLong(items.get((int) index));
     }
 
-    /** It does not pass a large item, which may take hours. What is done ahead must not be that old when it is used. */
+    /**
+     * Returns the next item to run ahead. It never looks past a large item, which may take hours: a result must not be
+     * that old when it is used.
+     */
     @Override
     public long next(long from) {
         long end = Math.min(items.size(), from + Depth.MAX);

@@ -6,13 +6,13 @@ import java.util.Deque;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** The memory that all transfers of a process share. All threads. */
+/** The memory that all transfers of a process share. Thread-safe. */
 public final class MemoryBudget {
     /** The budget of this JVM: 256 MiB, or a quarter of a smaller heap. */
     public static final MemoryBudget OF_PROCESS =
             new MemoryBudget(Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4));
 
-    /** Buffers whose sizes are multiples of this are used again. Those are the parts of large files. */
+    /** Buffers whose sizes are multiples of this are kept for reuse. They hold the parts of large files. */
     private static final int KEPT_STEP_BYTES = 1 << 20;
 
     private final long totalBytes;
@@ -20,7 +20,9 @@ public final class MemoryBudget {
     @GuardedBy("this")
     private long reservedBytes;
 
-    /** The buffers that are not in use, the oldest first. They only take memory that is not reserved. */
+    /**
+     * The buffers that are kept for reuse, the oldest first. They only take memory of the budget that is not reserved.
+     */
     @GuardedBy("this")
     private final Deque<byte[]> spare = new ArrayDeque<>();
 
@@ -39,7 +41,9 @@ public final class MemoryBudget {
         return reservedBytes;
     }
 
-    /** Reserves memory unless all reservations together would exceed a limit. Returns whether it has. */
+    /**
+     * Reserves memory, unless all reservations together would then exceed {@code limitBytes}. Returns whether it did.
+     */
     synchronized boolean reserve(long bytes, long limitBytes) {
         if (bytes > limitBytes - reservedBytes) {
             return false;
@@ -48,7 +52,7 @@ public final class MemoryBudget {
         return true;
     }
 
-    /** Returns a buffer for memory that is reserved. It may have old contents. */
+    /** Returns a buffer for memory that the caller has reserved. The buffer may have old contents. */
     byte[] buffer(int bytes) {
         byte[] used = takeSpare(bytes);
         return used == null ? new byte[bytes] : used;

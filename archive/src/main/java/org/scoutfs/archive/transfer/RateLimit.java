@@ -8,14 +8,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.host.HostClock;
 
 /**
- * Limits the bytes per second of one link. A transfer starts when those before it are paid for, and then runs at full
- * speed. Awaited transfers start first, and otherwise the one that came first. All threads.
+ * Limits the bytes per second of one link. A transfer starts once the limit has allowed the bytes of those before it,
+ * and then runs at full speed. Transfers that a program waits for start first, and the others in order of arrival.
+ * Thread-safe.
  */
 final class RateLimit {
-    /** A thread that wakes late loses nothing, up to this time. */
+    /** How late a thread may wake up without the link losing any of its allowed rate. */
     private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A program may begin to wait for a transfer that is in the queue already. */
+    /** How often a queued transfer checks whether a program has begun to wait for it. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final HostClock clock;
@@ -33,7 +34,11 @@ final class RateLimit {
         this.clock = clock;
     }
 
-    /** @param limit 0 for none */
+    /**
+     * Sets the limit.
+     *
+     * @param limit in bytes per second; 0 for none
+     */
     void set(long limit) {
         lock.lock();
         try {
@@ -60,7 +65,7 @@ final class RateLimit {
         }
     }
 
-    /** Waits until so many bytes may be moved. */
+    /** Waits until the limit allows a transfer of the given size. */
     void await(long bytes) throws InterruptedException {
         if (bytesPerSecond == 0) {
             return;

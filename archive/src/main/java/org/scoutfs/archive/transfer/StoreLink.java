@@ -9,14 +9,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
 
-/** The way into one store, or the way out of it. It decides which transfers may be in flight. All threads. */
+/**
+ * One direction of the traffic with a store: uploads or downloads. It decides which transfers may be in flight.
+ * Thread-safe.
+ */
 public final class StoreLink {
-    /** So many slots can always be {@linkplain #take taken}, whatever the depth and the budget say. */
+    /**
+     * The number of slots that can always be {@linkplain #take taken}, regardless of the depth and the memory budget.
+     */
     private static final int ASSURED_SLOTS = 4;
 
     private static final int BATCHES_PER_BUDGET = 16;
 
-    /** Null for a link that runs nothing beside its callers. */
+    /** Starts the threads of transfers. Null for a serial link, which starts no threads. */
     private final @Nullable Host host;
 
     private final @Nullable RateLimit rate;
@@ -29,10 +34,10 @@ public final class StoreLink {
     private int runningAwaited;
     private int waiting;
     private long reservedBytes;
-    /** How often the depth has kept a transfer from starting. */
+    /** The number of times that a transfer could not start because the link was at its depth. */
     private long refusals;
 
-    /** What runs in a slot. */
+    /** The work of one transfer, which runs in a slot. */
     @FunctionalInterface
     public interface Work<T> {
         T run(Slot slot) throws IOException;
@@ -50,12 +55,12 @@ public final class StoreLink {
         this.budget = new MemoryBudget(0);
     }
 
-    /** Returns a link that starts no threads and has no limit, for a store that moves few contents. */
+    /** Returns a link that starts no threads and has no rate limit, for a store that transfers little. */
     public static StoreLink serial() {
         return new StoreLink();
     }
 
-    /** The right to one transfer, and the memory for it. One thread at a time. */
+    /** The right to run one transfer, and the memory for it. Only one thread at a time may use it. */
     public final class Slot implements AutoCloseable {
         private final long bytes;
         private final boolean awaited;
@@ -74,7 +79,10 @@ public final class StoreLink {
             reservedBytes += bytes;
         }
 
-        /** Returns the memory of the slot as one buffer. It may have old contents, and ends with the slot. */
+        /**
+         * Returns the memory of the slot as one buffer. It may have old contents, and must not be used after the slot
+         * is closed.
+         */
         public byte[] buffer() {
             if (buffer == null) {
                 buffer = budget.buffer(Math.toIntExact(bytes));
@@ -82,14 +90,14 @@ public final class StoreLink {
             return buffer;
         }
 
-        /** Takes a buffer of the slot's size that the caller has filled, and returns an unused one for it. */
+        /** Gives the slot a buffer of its size that the caller has filled, and returns an unused buffer in exchange. */
         public byte[] exchange(byte[] filled) {
             byte[] unused = buffer();
             buffer = filled;
             return unused;
         }
 
-        /** Reports that the transfer has succeeded, so that its time tells something about the link. */
+        /** Reports that the transfer has succeeded, so that the link can adjust its depth to the time that it took. */
         public void moved(long movedBytes) {
             lock.lock();
             try {
@@ -99,7 +107,7 @@ public final class StoreLink {
             }
         }
 
-        /** Lets the next transfer start. The memory stays. */
+        /** Ends the transfer, so that the next one can start. The memory stays reserved until the slot is closed. */
         void end() {
             lock.lock();
             try {
@@ -146,7 +154,10 @@ public final class StoreLink {
         }
     }
 
-    /** Waits for a slot with so much memory. Such callers go before those that only try. */
+    /**
+     * Waits for a slot with the given amount of memory. These callers have priority over those of {@link #tryTake},
+     * unless a program waits for the latter.
+     */
     public Slot take(long bytes) throws InterruptedIOException {
         lock.lock();
         try {
@@ -166,7 +177,7 @@ public final class StoreLink {
         }
     }
 
-    /** Returns a slot with so much memory; null if there is none now. */
+    /** Returns a slot with the given amount of memory, or null if none is free now. */
     public @Nullable Slot tryTake(long bytes, boolean awaited) {
         lock.lock();
         try {
@@ -176,7 +187,10 @@ public final class StoreLink {
         }
     }
 
-    /** One link leaves a quarter of the budget to the others, and an eighth is only for programs that wait. */
+    /**
+     * Reserves memory for a slot if the depth and the budget allow it. One link leaves a quarter of the budget to the
+     * others, and an eighth is kept for transfers that programs wait for.
+     */
     private boolean reserve(long bytes, boolean awaited) {
         if ((awaited ? runningAwaited : running) >= depth.get()) {
             refusals++;
@@ -188,26 +202,32 @@ public final class StoreLink {
                 && budget.reserve(bytes, awaited ? total : total - forPrograms);
     }
 
-    /** As the other, for the work of the present thread. */
+    /** Returns a slot for the work of the current thread, or null if none is free now or the link is serial. */
     public @Nullable Slot tryTake(long bytes) {
         return host == null ? null : tryTake(bytes, Awaited.isNow());
     }
 
-    /** Runs work on a thread of its own. The result owns the slot, which {@link #tryTake} has given. */
+    /** Runs work on a new thread, in a slot from {@link #tryTake}. The returned transfer owns the slot. */
     public <T> Transfer<T> start(Slot slot, Work<T> work) {
         Transfer<T> transfer = new Transfer<>(slot, work);
         Objects.requireNonNull(host).threads().platform("archive-transfer", Awaited.handOver(transfer::run));
         return transfer;
     }
 
-    /** @param bytesPerSecond 0 for no limit */
+    /**
+     * Sets the rate limit of this link.
+     *
+     * @param bytesPerSecond 0 for no limit
+     */
     public void limit(long bytesPerSecond) {
         if (rate != null) {
             rate.set(bytesPerSecond);
         }
     }
 
-    /** Waits until the limit allows so many bytes. It is called before each read or write of contents. */
+    /**
+     * Waits until the rate limit allows a transfer of the given size. Call it before each read or write of contents.
+     */
     public void pace(long bytes) throws InterruptedIOException {
         try {
             if (rate != null) {
@@ -223,23 +243,23 @@ public final class StoreLink {
         return rate != null && rate.isSet();
     }
 
-    /** Returns the bytes of all reads or writes of contents that have begun. */
+    /** Returns the total bytes of all reads or writes of contents that have begun on this link. */
     public long movedBytes() {
         return moved.sum();
     }
 
-    /** Returns how many bytes a batch of files needs in order to keep some transfers in flight. */
+    /** Returns how large a batch of files should be, in bytes, to keep several transfers in flight. */
     public long batchBytes() {
         return budget.totalBytes() / BATCHES_PER_BUDGET;
     }
 
-    /** Whether transfers wait for the limit, so that their slowness is not the store's. */
+    /** Whether transfers are waiting for the rate limit, so that their slowness is not the store's fault. */
     public boolean isHoldingBack() {
         return rate != null && rate.hasWaiters();
     }
 
     static InterruptedIOException interrupted() {
         Thread.currentThread().interrupt();
-        return new InterruptedIOException("interrupted while a transfer was awaited");
+        return new InterruptedIOException("interrupted while waiting for a transfer");
     }
 }

@@ -5,11 +5,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Work that runs in a slot on a thread of its own. The thread that has started it awaits and closes it. */
+/** Work that runs in a slot on a thread of its own. The thread that started it waits for its result and closes it. */
 public final class Transfer<T> implements AutoCloseable {
     private final StoreLink.Slot slot;
     private final FutureTask<T> task;
-    /** Counts the work and its owner. The last of them closes the slot. */
+    /** Counts the two users of the slot: the work and its owner. The last one to finish closes the slot. */
     private final AtomicInteger users = new AtomicInteger(2);
 
     private boolean closed;
@@ -56,7 +56,10 @@ public final class Transfer<T> implements AutoCloseable {
         }
     }
 
-    /** It does not wait. Work that still runs keeps the memory until it ends, and its result is dropped. */
+    /**
+     * Gives up the transfer without waiting. Work that is still running keeps its memory until it ends, and its result
+     * is dropped.
+     */
     @Override
     public void close() {
         if (!closed) {

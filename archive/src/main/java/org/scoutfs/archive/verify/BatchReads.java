@@ -25,17 +25,17 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 
 /**
- * Reads a batch of copies for a verification on another host. It notes and reports nothing. The tag of a file is a hash
- * of its record, so that both hosts mean the same copy.
+ * Reads a batch of copies on behalf of a verification that runs on another host. It records and reports nothing. Each
+ * file in the batch is tagged with a hash of its record, so that both hosts refer to the same copy.
  */
 public final class BatchReads {
     private BatchReads() {}
 
     /**
-     * The copies of a verification, as its queue sees them.
+     * Describes the copies of a verification to its queue.
      *
      * @param shared whether movers can read this store
-     * @param noted the files that the store has notes of damage for
+     * @param noted the files for which the store has damage notes
      */
     record Items(boolean shared, Set<Long> noted) implements SharedQueue.Items<CurrentCopy> {
         @Override
@@ -48,7 +48,10 @@ public final class BatchReads {
             return StoreWriter.Item.bytes(VolumeFile.State.of(copy.file()));
         }
 
-        /** A mover says only that a copy is sound. So there must be no sum to add, and no holes to count. */
+        /**
+         * Returns whether a mover may verify a copy. A mover reports only that a copy is intact, so the copy must have
+         * no checksum to add, no holes to count, and no damage note.
+         */
         @Override
         public boolean isMovable(CurrentCopy copy) {
             return shared
@@ -58,7 +61,10 @@ public final class BatchReads {
         }
     }
 
-    /** Whether two hosts for which this holds read the same objects. */
+    /**
+     * Returns whether this host may share the verification of a store. Hosts for which it is true read the same
+     * objects.
+     */
     public static boolean isShared(StoreSet stores, ArchiveStore store) {
         return stores.isInKnownPlace(store) && !store.layout().needsDrives();
     }
@@ -69,7 +75,10 @@ public final class BatchReads {
         return HexFormat.fromHexDigitsToLong(sum, 0, 2 * Long.BYTES);
     }
 
-    /** Returns the files whose copies it has read whole, and found to have the sums of their records. */
+    /**
+     * Reads the copies of a batch, and returns the files whose copies were read completely and match the checksums in
+     * their records.
+     */
     public static Set<Long> run(Batch batch, ArchiveContext context, ArchiveStore store)
             throws FsException, IOException {
         Map<Long, Long> tags = batch.tags();
@@ -102,7 +111,10 @@ public final class BatchReads {
         return sound;
     }
 
-    /** One request or one object. Its step returns the files whose copies are sound. */
+    /**
+     * The read of one group of small objects, or of one large object. Its step returns the files whose copies are
+     * intact.
+     */
     private record Read(long bytes, StoreSet.Call<List<Long>> step) {}
 
     private static List<Long> readSmall(SmallObjects group, ArchiveStore store, Map<Long, CurrentCopy> copies)

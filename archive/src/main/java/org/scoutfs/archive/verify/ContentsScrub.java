@@ -25,14 +25,14 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Compares contents on the data device with the checksums that an archive store has of the same version of the same
- * file. Changes nothing, and reads nothing that is offline: files that have changed since they were archived, or change
- * meanwhile, are left out. One thread.
+ * Compares file contents on the data device with the checksums that a store has for the same data version of the same
+ * file. It changes nothing and reads nothing that is offline. Files that have changed since they were archived, or
+ * change meanwhile, are skipped. Not thread-safe.
  */
 public final class ContentsScrub implements AutoCloseable {
     private static final int BATCH = 128;
 
-    /** After so much the caller may want to note how far it is. */
+    /** The number of bytes after which {@link #next} returns, so that the caller can save its position. */
     private static final long ENOUGH_BYTES = 64L << 20;
 
     private final Volume volume;
@@ -46,9 +46,11 @@ public final class ContentsScrub implements AutoCloseable {
     }
 
     /**
-     * @param mount path within a mount
-     * @param storePath the archive directory
-     * @throws FsException if they are none, or do not belong together
+     * Opens a volume and its store for the comparison.
+     *
+     * @param mount a path within a mount
+     * @param storePath the store's directory
+     * @throws FsException if the paths are not a mount and a store, or these do not belong together
      */
     public static ContentsScrub open(Host host, String mount, Path storePath, Pace pace) throws FsException {
         ArchiveStore store;
@@ -67,7 +69,7 @@ public final class ContentsScrub implements AutoCloseable {
         return new ContentsScrub(volume, store, pace);
     }
 
-    /** Where a comparison of all files begins. */
+    /** Returns the position at which a comparison of all files begins. */
     public static SeqEntry start() {
         return ChangeIndex.START;
     }
@@ -75,8 +77,8 @@ public final class ContentsScrub implements AutoCloseable {
     /**
      * Compares the next files, in the order of their last changes.
      *
-     * @param problems is given a sentence for each file with other contents
-     * @return where to go on; null after the last file
+     * @param problems receives a message for each file whose contents differ
+     * @return the position at which to continue; null after the last file
      */
     public @Nullable SeqEntry next(SeqEntry from, List<String> problems)
             throws FsException, IOException, InterruptedException {
@@ -103,7 +105,7 @@ public final class ContentsScrub implements AutoCloseable {
                     && record != null
                     && record.covers(state);
             if (comparable && record != null) {
-                // What was released meanwhile must not be read: that would recall it.
+                // A file that was released meanwhile must not be read, because that would recall it.
                 VolumeFile.Range differs =
                         FileComparison.firstDifference(file, () -> store.openTable(record.place()), record, bytes -> {
                             pace.take(bytes);
@@ -120,7 +122,7 @@ public final class ContentsScrub implements AutoCloseable {
                 }
             }
         } catch (ObjectException e) {
-            // What is wrong with the store is for 'scoutfs archive verify' to find.
+            // Damage in the store is left to 'scoutfs archive verify'.
         } catch (FsException e) {
             if (e.errno() == Errno.EIO) {
                 problems.add(volume.name(ino) + ": contents cannot be read: " + Failures.text(e.errno()));
@@ -131,7 +133,7 @@ public final class ContentsScrub implements AutoCloseable {
         }
     }
 
-    /** Whether a file still has the version that is compared, and all of it is online. */
+    /** Returns whether a file still has the data version that is being compared, and is completely online. */
     private static boolean isPresent(VolumeFile file, VolumeFile.State state) throws FsException {
         VolumeFile.State now = file.state();
         return now.version() == state.version() && now.size() == state.size() && now.offline() == 0;

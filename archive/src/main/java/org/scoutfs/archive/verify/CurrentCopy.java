@@ -9,9 +9,11 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 
-/** The simple case, which is verified in batches: a file whose record in a store covers all that it holds. */
+/**
+ * A file whose record in a store covers its current contents. This is the simple case, which is verified in batches.
+ */
 record CurrentCopy(FileFacts file, ArchiveRecord record) {
-    /** By inode number, in their order. Other files are left out. */
+    /** Returns the files that have a current copy in a store, by inode number and in their given order. */
     static Map<Long, CurrentCopy> of(List<FileFacts> files, ArchiveStore store) {
         Map<Long, CurrentCopy> copies = new LinkedHashMap<>();
         for (FileFacts file : files) {

@@ -9,7 +9,8 @@ import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * A set of {@link EarlierCopy earlier copies} in bounded memory, which is filled and then read in order. One thread.
+ * A sorted set of {@link EarlierCopy earlier copies} with bounded memory use. It is first filled, and then read in
+ * order. Not thread-safe.
  */
 final class EarlierCopies implements AutoCloseable {
     private static final int STEP_COPIES = 4096;
@@ -25,12 +26,12 @@ final class EarlierCopies implements AutoCloseable {
         added++;
     }
 
-    /** Returns how often a copy was added. */
+    /** Returns the number of copies that were added, including duplicates. */
     long added() {
         return added;
     }
 
-    /** Begins to read at a position. Without this call, reading begins at the first copy. */
+    /** Starts reading at a position. Without this call, reading starts at the first copy. */
     void skipTo(SeqEntry position) throws IOException {
         cursor = lines.cursor();
         boolean _ = cursor.seek(EarlierCopy.key(position));
@@ -42,7 +43,10 @@ final class EarlierCopies implements AutoCloseable {
         return line == null ? null : EarlierCopy.parse(line);
     }
 
-    /** Returns the next copies, each once; none at the end. Copies that share a position come together. */
+    /**
+     * Returns the next batch of copies, without duplicates; empty at the end. Copies that share a position are in the
+     * same batch.
+     */
     List<EarlierCopy> next() throws IOException {
         if (cursor == null) {
             skipTo(new SeqEntry(0, 0));

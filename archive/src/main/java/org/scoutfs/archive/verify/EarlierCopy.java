@@ -11,26 +11,30 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * A copy that a kept state of the catalog names, and that no file of the volume is verified by.
+ * A copy that a kept state of the catalog refers to, and that is not verified along with a file of the volume.
  *
- * @param size of the file at that version
- * @param state the latest one that names it
- * @param twins other copies of that version; they are only known for a repair
+ * @param size the size of the file at that data version
+ * @param state the latest state that refers to the copy
+ * @param twins other copies of that data version; only collected for a repair
  */
 record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin> twins) {
     private static final int PLACE_WORDS = 2;
-    /** The first words of a line say which copy it is. */
+    /** The number of words at the start of a line that identify the copy. */
     private static final int KEY_WORDS = 2 + PLACE_WORDS;
 
     private static final int STATE_WORD = KEY_WORDS + 1;
     private static final int TWINS_WORD = STATE_WORD + 4;
 
-    /** @param store the id of the store that has it */
+    /**
+     * Another copy of the same data version.
+     *
+     * @param store the id of the store that has it
+     */
     record Twin(long store, CopyLocation place) {}
 
     /**
-     * Returns its position in the order of verification, as the two numbers that a round can save. The copies of a pack
-     * follow each other. A few copies may share a position.
+     * Returns this copy's position in the order of verification, as two numbers that a scheduled run can save. The
+     * copies in one pack follow each other. A few copies may share a position.
      */
     SeqEntry position() {
         CopyLocation.Part part = place.in();
@@ -41,7 +45,7 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
         return HexFormat.of().toHexDigits(position.seq()) + " " + HexFormat.of().toHexDigits(position.ino());
     }
 
-    /** Returns a line that sorts by {@link #position}. */
+    /** Encodes this copy as a line that sorts by {@link #position}. */
     String line() {
         StringBuilder line = new StringBuilder(key(position()) + " " + words(place) + " " + size + " "
                 + state.unixSeconds() + " " + state.number() + " " + state.seq() + " " + state.id());
@@ -72,7 +76,7 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
                 Objects.requireNonNull(ObjectName.parse(words[at])), CopyLocation.Part.parse(words[at + 1]));
     }
 
-    /** Joins what two states say of the same copy. */
+    /** Merges two entries for the same copy, keeping the later state and the twins of both. */
     EarlierCopy with(EarlierCopy other) {
         return new EarlierCopy(
                 place,
@@ -81,7 +85,7 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
                 Stream.concat(twins.stream(), other.twins.stream()).distinct().toList());
     }
 
-    /** Returns about how many bytes it takes to read it. */
+    /** Returns the approximate number of bytes that must be read to verify this copy. */
     long bytes() {
         CopyLocation.Part part = place.in();
         return part == null ? size : part.bytes();

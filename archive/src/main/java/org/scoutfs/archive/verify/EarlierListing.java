@@ -21,8 +21,8 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
 /**
- * Finds the copies that the kept states of a store name, less those that are read for the files of the volume: the
- * copies of files that were removed or have changed, and interim copies. One thread.
+ * Lists the copies that the kept states of a store refer to, except those that are verified along with the volume's
+ * files. That leaves the copies of removed or changed files, and interim copies. Not thread-safe.
  */
 final class EarlierListing {
     private static final int BATCH = 4096;
@@ -33,10 +33,12 @@ final class EarlierListing {
     private final EarlierCopies into;
     private final List<EarlierCopy> batch = new ArrayList<>();
 
-    /** What a file of the volume is and says. */
+    /** The current state and records of a file in the volume. */
     private record Present(VolumeFile.State state, Map<Long, ArchiveRecord> recordsByStore) {}
 
-    /** @param twinStores the stores in which other copies of the same versions are sought; none without a repair */
+    /**
+     * @param twinStores the stores to search for other copies of the same data versions; empty unless this is a repair
+     */
     EarlierListing(Volume volume, ArchiveStore store, List<ArchiveStore> twinStores, EarlierCopies into) {
         this.volume = volume;
         this.store = store;
@@ -44,7 +46,7 @@ final class EarlierListing {
         this.into = into;
     }
 
-    /** Adds the copies that the store has for the states of a retired one. */
+    /** Adds the copies that the store keeps for the states of a retired store. */
     void read(Inheritance inherited, CatalogState latest) throws FsException, IOException {
         for (long group : inherited.groups()) {
             for (ArchiveRecord record : inherited.list(group).values()) {
@@ -94,7 +96,7 @@ final class EarlierListing {
             if (file == null) {
                 into.add(copy);
             } else if (!isReadFor(file, copy.place())) {
-                // A repair of the file has left the same contents at a new place.
+                // A repair of the file may have put the same contents at a new location.
                 List<EarlierCopy.Twin> twins = new ArrayList<>(copy.twins());
                 twinStores.forEach(other -> addTwin(copy.place(), file.recordsByStore.get(other.id()), twins));
                 into.add(new EarlierCopy(copy.place(), copy.size(), copy.state(), twins));
@@ -117,7 +119,7 @@ final class EarlierListing {
         ArchiveRecord in(ArchiveStore store) throws FsException;
     }
 
-    /** Leaves out the files that are gone or cannot be read. */
+    /** Returns the current state and records of files. Files that are gone or cannot be read are left out. */
     private Map<Long, Present> files(List<Long> inos) throws FsException {
         Map<Long, Present> files = new HashMap<>();
         VolumeIndexes indexes = volume.indexes();

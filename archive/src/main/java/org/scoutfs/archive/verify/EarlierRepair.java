@@ -18,22 +18,23 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * Replaces damaged {@linkplain EarlierCopy earlier copies} from their twins. The records in states cannot change, so
- * the contents have to be found at the old place again. One thread.
+ * Replaces damaged {@linkplain EarlierCopy earlier copies} with the contents of their twins, the other copies of the
+ * same data version. The records in states cannot change, so the old location must lead to the contents again. Not
+ * thread-safe.
  */
 final class EarlierRepair {
-    private static final String NO_TWIN = "no store that was named has a sound copy that can take its place";
+    private static final String NO_TWIN = "none of the given stores has an intact copy that can replace it";
 
     private final ArchiveStore store;
     private final List<ArchiveStore> stores;
     private final HostClock clock;
     private final Outcomes outcomes;
 
-    /** Is told what has become of each copy. */
+    /** Receives the result of the repair for each copy. */
     interface Outcomes {
         void replaced(Lost<EarlierCopy> damaged) throws IOException;
 
-        /** A twin is cold, and its restore was ordered. */
+        /** Called if a twin is in cold storage, and its restore was ordered. */
         void waits(EarlierCopy copy) throws IOException;
 
         void lost(Lost<EarlierCopy> damaged, String why) throws IOException;
@@ -42,7 +43,7 @@ final class EarlierRepair {
     /** Uses the contents of a twin. */
     @FunctionalInterface
     private interface Use {
-        /** Returns false if they are not those of the damaged copy. */
+        /** Returns false if the twin's contents differ from those that the damaged copy should have. */
         boolean succeeds(StoredObject twin) throws IOException;
     }
 
@@ -68,7 +69,7 @@ final class EarlierRepair {
         }
     }
 
-    /** A pack is written once for all its damaged copies. */
+    /** Replaces all damaged copies of one pack with a single write. */
     private void replaceInPack(List<Lost<EarlierCopy>> damaged) throws IOException {
         Map<CopyLocation, PackWriter.Encoded> sound = new HashMap<>();
         List<Lost<EarlierCopy>> read = new ArrayList<>();
@@ -81,7 +82,7 @@ final class EarlierRepair {
         try {
             if (!read.isEmpty() && !store.rewrite(sound, clock.wallTime().seconds())) {
                 failure = "an agent of an earlier release would not find it in a new pack; upgrade that agent, and"
-                        + " repeat this an hour later";
+                        + " repeat this command an hour later";
             }
         } catch (IOException e) {
             store.checkPresent();
@@ -110,7 +111,7 @@ final class EarlierRepair {
         return same;
     }
 
-    /** Tries the twins of a copy in turn. If none serves, it tells the outcome and returns false. */
+    /** Tries the twins of a copy one after another. If none can be used, reports the outcome and returns false. */
     private boolean useTwin(Lost<EarlierCopy> damaged, Use use) throws IOException {
         String why = NO_TWIN;
         Map<ArchiveStore, String> cold = new LinkedHashMap<>();

@@ -32,8 +32,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Verifies and repairs the {@linkplain EarlierCopy copies that only earlier states need}. A prune may run meanwhile: a
- * copy counts as damaged only if its state is still there after the read has failed. One thread.
+ * Verifies and repairs the {@linkplain EarlierCopy copies that only earlier states need}. A prune may run meanwhile, so
+ * a copy counts as damaged only if its state still exists after the read has failed. Not thread-safe.
  */
 final class EarlierVerifier implements EarlierRepair.Outcomes {
     private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -48,24 +48,24 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private final TableRenewal tables;
     private final Catalog catalog;
 
-    /** The catalogs of retired stores, by their last states. */
+    /** The inherited catalogs of retired stores, keyed by their latest states. */
     private final Map<CatalogState, Catalog> inherited = new HashMap<>();
 
     private final ObjectSearch search;
     private final LostMoves moves;
 
-    /** Copies that wait for a restore. */
+    /** The copies that wait for their restore from cold storage. */
     private EarlierCopies cold = new EarlierCopies();
-    /** Copies that wait for the search through all packs. */
+    /** The copies that were not found at their location, and wait for the search through all packs. */
     private EarlierCopies unplaced = new EarlierCopies();
-    /** False while the copies that were sought in all packs are read again. */
+    /** Whether missing copies are searched for in all packs. False while the results of that search are verified. */
     private boolean searchesPacks = true;
 
     private @Nullable List<CatalogState> presentHistory;
     private Counts counts = Counts.NONE;
     private long replaced;
 
-    /** @param stores all that were named */
+    /** @param stores all stores that the command was given */
     EarlierVerifier(
             Volume volume,
             ArchiveStore store,
@@ -86,7 +86,10 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         this.moves = new LostMoves(store, log);
     }
 
-    /** Reads the catalog. It adds nothing for media in drives, which are verified as a whole. */
+    /**
+     * Collects the copies to verify from the catalog. Collects nothing for a store with drives, because its media are
+     * verified as a whole.
+     */
     void list(EarlierCopies into) throws FsException, IOException {
         if (!store.layout().needsDrives()) {
             log.progress("listing the copies of earlier states");
@@ -124,7 +127,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
                 : search.find(copies, EarlierCopy::place).unread().collect(Collectors.toSet());
     }
 
-    /** Cold copies are only ordered, and read by {@link #finish}. */
+    /** Verifies copies. For cold ones, it at most orders the restore, and {@link #finish} reads them. */
     void verify(List<EarlierCopy> copies) throws IOException {
         List<Lost<EarlierCopy>> failed = new ArrayList<>();
         List<EarlierCopy> warm = copies;
@@ -169,7 +172,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         return sound;
     }
 
-    /** Returns false if the copy waits for a restore. */
+    /** Verifies one copy. Returns false if it must wait for a restore from cold storage. */
     private boolean readAlone(EarlierCopy copy) throws IOException {
         try (StoredObject object = store.open(copy.place())) {
             tables.read(copy.place(), object, () -> {
@@ -180,14 +183,14 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             return true;
         } catch (ColdObjectException e) {
             if (!options.restoreCold()) {
-                // It has become cold since it was compared.
+                // The object has become cold since it was checked.
                 count(new Counts(0, 0, 1, 0, 0));
                 return true;
             }
             try {
                 store.storage().orderRestore(e.name());
             } catch (NoSuchFileException pruned) {
-                // The next attempt finds it missing.
+                // The next attempt will find the object missing.
             }
             return false;
         }
@@ -240,7 +243,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         CatalogState state = damaged.copy().state();
         long ino = damaged.copy().place().name().ino();
         presentHistory = presentHistory == null ? catalog.lastHistory() : presentHistory;
-        // In another history the number was that of another file.
+        // In another history, the inode number may have belonged to another file.
         String file = presentHistory.contains(state) ? volume.name(ino) : "inode " + Long.toUnsignedString(ino);
         return file + ", as the state of " + Instant.ofEpochSecond(state.unixSeconds()) + " has it: "
                 + damaged.why().getMessage();
@@ -250,12 +253,12 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         counts = counts.plus(more);
     }
 
-    /** Whether some copy has been left to {@link #finish}. */
+    /** Returns whether any copy has been postponed until {@link #finish}. */
     boolean isWaiting() {
         return cold.added() + unplaced.added() > 0;
     }
 
-    /** Verifies the copies that wait for a restore, or for a list of moves. */
+    /** Verifies the postponed copies: those that wait for a restore from cold storage, or for a rebuilt move list. */
     void finish() throws IOException, InterruptedException {
         awaitCold();
         moves.rebuild();
@@ -272,8 +275,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private void awaitCold() throws IOException, InterruptedException {
         if (cold.added() > 0) {
             log.info("waiting for " + Counted.of(cold.added(), "copy", "copies")
-                    + " of earlier states in cold storage; the restores are ordered, and go on if this command"
-                    + " is ended");
+                    + " of earlier states in cold storage; the restores are ordered, and continue even if this command"
+                    + " is stopped");
         }
         for (long pause = FIRST_POLL_NANOS; cold.added() > 0; pause = Math.min(MAX_POLL_NANOS, pause + pause / 2)) {
             clock.sleep(pause);
@@ -288,7 +291,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         return counts;
     }
 
-    /** Returns the end of the summary line; nothing if there were no such copies. */
+    /** Returns the part of the summary line about earlier copies; empty if there were none. */
     String summary() {
         return counts.equals(Counts.NONE) && replaced == 0
                 ? ""

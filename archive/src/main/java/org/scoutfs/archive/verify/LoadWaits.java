@@ -12,11 +12,14 @@ import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.error.FsException;
 
 /**
- * The files that a repair has asked the agent with the drives for. It does not wait for what needs an administrator.
- * One thread.
+ * Tracks the files that a repair has requested from the agent with the tape drives. It gives up waiting if an
+ * administrator has to act first. Not thread-safe.
  */
 final class LoadWaits {
-    /** Without any file coming: a cartridge is on a shelf, or the drives fail. */
+    /**
+     * How long to wait while no requested file arrives. After that, a cartridge is probably on a shelf, or the drives
+     * have failed.
+     */
     private static final long TIMEOUT_HOURS = 2;
 
     private final Staging staging;
@@ -29,7 +32,11 @@ final class LoadWaits {
         this.agents = new MissingAgents(staging.clock());
     }
 
-    /** @throws DamagedObjectException if it is no use to wait for the file */
+    /**
+     * Requests a file from tape.
+     *
+     * @throws DamagedObjectException if waiting for the file is pointless
+     */
     void request(long ino, UnloadedException where) throws FsException, IOException {
         staging.requestLoad(ino);
         if (requested.add(ino)) {
@@ -39,12 +46,12 @@ final class LoadWaits {
         for (ArchiveStore store : staging.stores().all()) {
             if (store.id() == where.store() && agents.isMissing(store)) {
                 throw new DamagedObjectException(
-                        requestStays + "no agent runs on the host with the drives; start it, and repeat this");
+                        requestStays + "no agent runs on the host with the drives; start it, and repeat this command");
             }
         }
         if (staging.clock().nanoTime() - progressNanos >= TimeUnit.HOURS.toNanos(TIMEOUT_HOURS)) {
-            throw new DamagedObjectException(requestStays + "nothing has come for " + TIMEOUT_HOURS
-                    + " hours; see 'scoutfs status', and repeat this");
+            throw new DamagedObjectException(requestStays + "no file has arrived for " + TIMEOUT_HOURS
+                    + " hours; see 'scoutfs status', and repeat this command");
         }
     }
 

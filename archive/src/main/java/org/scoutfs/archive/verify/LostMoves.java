@@ -17,8 +17,9 @@ import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.error.Counted;
 
 /**
- * Rebuilds lists in {@code moved/} that are lost or damaged. It gathers the copies that could not be read and whose
- * packs are gone, and then seeks their digests in the indexes of all packs, in one pass. Memory is bounded. One thread.
+ * Rebuilds the move lists in {@code moved/} that are lost or damaged. It collects the unreadable copies whose packs are
+ * gone, and then searches the indexes of all packs for their digests, in one pass. Its memory use is bounded. Not
+ * thread-safe.
  */
 final class LostMoves {
     static final long MEMORY_BYTES = 24 << 20;
@@ -26,7 +27,7 @@ final class LostMoves {
     private final ArchiveStore store;
     private final AgentLog log;
 
-    /** Lines {@code DIGEST PACK OFFSET}; null while there are none. */
+    /** The copies to search for, as lines {@code DIGEST PACK OFFSET}; null while there are none. */
     private @Nullable SortedLines sought;
 
     private String lastGonePack = "";
@@ -36,7 +37,7 @@ final class LostMoves {
         this.log = log;
     }
 
-    /** Takes a copy that could not be read, and returns true, if a list of moves may be the cause. */
+    /** Adds an unreadable copy to the search and returns true, if a lost or damaged move list may be the cause. */
     boolean add(CopyLocation place) throws IOException {
         CopyLocation.Part part = place.in();
         if (part == null
@@ -50,7 +51,7 @@ final class LostMoves {
         return true;
     }
 
-    /** Writes the places of the copies that were added, as far as packs have them, into the lists. */
+    /** Searches all packs for the added copies, and writes the locations that it finds into the move lists. */
     void rebuild() throws IOException {
         SortedLines added = sought;
         sought = null;
@@ -66,7 +67,11 @@ final class LostMoves {
         }
     }
 
-    /** @param indexed gets lines {@code DIGEST PLACE} */
+    /**
+     * Reads the indexes of all packs.
+     *
+     * @param indexed receives lines {@code DIGEST LOCATION}
+     */
     private void readIndexes(SortedLines indexed) throws IOException {
         store.storage().forEach(PackWriter.PREFIX, pack -> {
             log.progress("searching " + pack.name());
@@ -87,13 +92,17 @@ final class LostMoves {
         }
     }
 
-    /** @param found gets lines {@code PACK OFFSET PLACE} */
+    /**
+     * Matches the missing copies with the index entries by digest.
+     *
+     * @param found receives lines {@code PACK OFFSET LOCATION}
+     */
     private static void join(SortedLines.Cursor sought, SortedLines.Cursor indexed, SortedLines found)
             throws IOException {
         String entry = "";
         for (String line = sought.next(); line != null; line = sought.next()) {
             String digest = line.substring(0, line.indexOf(' ') + 1);
-            // A killed prune leaves contents in several packs. The latest of them is taken.
+            // A killed prune leaves the same contents in several packs. The latest pack is used.
             while (indexed.seek(digest)) {
                 entry = Objects.requireNonNull(indexed.next());
             }

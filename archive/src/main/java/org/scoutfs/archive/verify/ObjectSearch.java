@@ -21,8 +21,8 @@ import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.UnreadableObjectException;
 
 /**
- * Finds the copies whose objects are missing or cut, or are cold and have another checksum. Reads no contents, and asks
- * once for a sound pack, however many files it has. One thread.
+ * Finds the copies whose objects are missing, truncated, or cold with a wrong checksum. It reads no contents, and makes
+ * one request for an intact pack, however many files that holds. Not thread-safe.
  */
 final class ObjectSearch {
     private static final int MAX_KNOWN_OBJECTS = 10_000;
@@ -31,16 +31,16 @@ final class ObjectSearch {
     private final LinkedHashMap<String, ObjectStorage.Info> sound = new LinkedHashMap<>();
     private long objects;
 
-    /** A copy that cannot be called sound. */
+    /** A copy that failed the check, with the reason. */
     record Lost<T>(T copy, ObjectException why) {}
 
-    /** The copies that were asked for, each in one list. */
+    /** The result of a search. Each copy that was checked is in exactly one list. */
     record Found<T>(List<T> warm, List<T> cold, List<Lost<T>> rewritten, List<Lost<T>> lost) {
         private void fail(T copy, ObjectException why) {
             (why instanceof RewrittenObjectException ? rewritten : lost).add(new Lost<>(copy, why));
         }
 
-        /** Returns the copies that are not read without a restore. */
+        /** Returns the copies that cannot be read without a restore from cold storage. */
         Stream<T> unread() {
             return Stream.concat(cold.stream(), rewritten.stream().map(Lost::copy));
         }
@@ -50,12 +50,16 @@ final class ObjectSearch {
         this.store = store;
     }
 
-    /** How many the store was asked for. */
+    /** Returns the number of objects that the store was asked about. */
     long objects() {
         return objects;
     }
 
-    /** @throws IOException if the store does not answer */
+    /**
+     * Checks the objects of some copies, and sorts the copies by the result.
+     *
+     * @throws IOException if the store does not answer
+     */
     <T> Found<T> find(Collection<T> copies, Function<T, CopyLocation> placeOf) throws IOException {
         Found<T> found = new Found<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         Map<CopyLocation, T> byPlace = new LinkedHashMap<>();
@@ -84,7 +88,8 @@ final class ObjectSearch {
     }
 
     /**
-     * Finds copies that are in no pack. Those that share an index on tape follow each other, so that it is read once.
+     * Checks copies that are not in a pack. Copies that share an index on tape are checked together, so that the index
+     * is read only once.
      */
     private <T> void findAlone(Collection<T> copies, Function<T, CopyLocation> placeOf, Found<T> found)
             throws IOException {
@@ -108,7 +113,7 @@ final class ObjectSearch {
         return part == null ? 0 : part.offset() + part.bytes();
     }
 
-    /** Returns false if the copies are sought in a pack that is missing. */
+    /** Checks copies that are in the same pack. Returns false if the pack is missing. */
     private <T> boolean findInOne(List<Located> copies, Function<Located, T> copyOf, Found<T> found)
             throws IOException {
         Located last = Collections.max(copies, Comparator.comparingLong(ObjectSearch::end));
@@ -133,7 +138,10 @@ final class ObjectSearch {
         return true;
     }
 
-    /** What lies before the cut of a warm pack can still be read. Returns false if the pack is missing. */
+    /**
+     * Sorts the copies of a pack that failed its check. In a truncated warm pack, the copies before the cut can still
+     * be read. Returns false if the pack is missing.
+     */
     private <T> boolean findInFailed(
             List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {
         CopyLocation place = copies.getFirst().now();

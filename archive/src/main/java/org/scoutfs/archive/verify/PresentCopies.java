@@ -20,11 +20,17 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
-/** Verifies one copy of a present file at a time. A copy that cannot be read now is compared. One thread. */
+/**
+ * Verifies the copies of the volume's files, one at a time. A copy that is cold or on tape is only compared with its
+ * recorded checksum or index. Not thread-safe.
+ */
 final class PresentCopies {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    /** Zeros cost time that no budget counts. The checksums of the parts cover a copy with more of them. */
+    /**
+     * The limit for the holes of a mostly sparse copy whose SHA-256 is recomputed, because hashing zeros takes time
+     * that no budget counts. With more holes, only the checksums of the parts are checked.
+     */
     private static final long MAX_REHASHED_HOLE_BYTES = 4 * PART;
 
     private final ArchiveStore store;
@@ -34,7 +40,7 @@ final class PresentCopies {
     private final boolean restoreCold;
     private long suspect;
 
-    /** @param noted the files that the store has notes of damage for */
+    /** @param noted the files for which the store has damage notes */
     PresentCopies(ArchiveStore store, SoundCopies sound, TableRenewal tables, Set<Long> noted, boolean restoreCold) {
         this.store = store;
         this.sound = sound;
@@ -43,16 +49,18 @@ final class PresentCopies {
         this.restoreCold = restoreCold;
     }
 
-    /** Returns how many of the compared copies are on suspect media. */
+    /** Returns how many of the copies that were only compared are on suspect media. */
     long suspect() {
         return suspect;
     }
 
     /**
-     * @param record that names the place, if one does
-     * @param current whether that covers all that the file holds
-     * @param early what {@link #readEarly} has found a moment ago
-     * @return whether a note of damage is obsolete
+     * Verifies one copy by reading it or, if it is cold or on tape, by comparing it.
+     *
+     * @param record the record that refers to this location; null if there is none
+     * @param current whether the record covers the file's current contents
+     * @param early the result that {@link #readEarly} has just produced, or null
+     * @return whether a damage note for the copy may be removed
      */
     boolean readOrCompare(
             VolumeFile file, CopyLocation place, @Nullable ArchiveRecord record, boolean current, @Nullable Read early)
@@ -83,7 +91,11 @@ final class PresentCopies {
         return true;
     }
 
-    /** A sound index does not outweigh a read that has failed. @return whether a note of damage is obsolete */
+    /**
+     * Verifies a copy on tape against the indexes. An intact index does not cancel an earlier read failure.
+     *
+     * @return whether a damage note for the copy may be removed
+     */
     private boolean compareWithIndexes(CopyLocation place) throws IOException {
         store.inspect(place);
         if (isSuspect(place)) {
@@ -106,17 +118,17 @@ final class PresentCopies {
     }
 
     /**
-     * A copy that was read and found sound.
+     * A copy that was read and found intact.
      *
      * @param sha256 empty if it is not known
      */
     record Read(CopyLocation place, long size, long dataBytes, String sha256) {}
 
     /**
-     * Reads a copy before its turn, if its record has a sum and nothing has to be renewed. It notes nothing. Any
-     * thread.
+     * Reads a copy ahead of time, if its record has a checksum and its table needs no renewal. It records nothing. May
+     * be called from any thread.
      *
-     * @return nothing if it has to be read in its turn, which also says what is wrong
+     * @return empty if the copy must be read again in the normal way, which also reports any error
      */
     static Optional<Read> readEarly(ArchiveStore store, TableRenewal tables, CurrentCopy copy) {
         try {
@@ -132,8 +144,10 @@ final class PresentCopies {
     }
 
     /**
-     * @param expected SHA-256; empty if none is known
-     * @param wantsSum although none is expected
+     * Reads a copy, unless it was read ahead, and counts it as intact.
+     *
+     * @param expected the expected SHA-256; empty if none is known
+     * @param wantsSum whether to compute the SHA-256 even if none is expected
      * @return the SHA-256; empty if it is not known
      */
     private String read(CopyLocation place, String expected, boolean wantsSum, @Nullable Read early)

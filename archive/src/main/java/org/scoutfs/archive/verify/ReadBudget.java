@@ -7,11 +7,14 @@ import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 
-/** Decides how many files a run verifies. Files without bytes to read cost a little, so that each run ends. */
+/**
+ * Limits how much one scheduled run verifies. Even a file with no bytes to read has a small cost, so that every run
+ * ends.
+ */
 final class ReadBudget {
     private static final long MIN_FILE_BYTES = 4096;
 
-    /** What the requests for a cold object of its own count as. */
+    /** The cost that is charged for the requests that check a cold object outside a pack. */
     private static final long COLD_BYTES = 256 << 10;
 
     private final long limitBytes;
@@ -28,19 +31,19 @@ final class ReadBudget {
     }
 
     /**
-     * Takes the cost of the next file, if there is room for it. There always is for the first copy: else one that is
-     * larger than the budget would stop the round for ever.
+     * Charges the cost of the next file, and returns false if the budget does not cover it. The first copy is always
+     * accepted, because one that is larger than the budget would otherwise block the round forever.
      *
-     * @param file null if it is gone, or has nothing to read
-     * @param copy null if it has no current one
-     * @param cold whether that copy is only compared
+     * @param file null if the file is gone, or has nothing to read
+     * @param copy null if the file has no current copy
+     * @param cold whether the copy is only compared, not read
      */
     boolean take(@Nullable FileFacts file, @Nullable CurrentCopy copy, boolean cold) {
         boolean large = file != null && file.stat().size() > PackWriter.FILE_BYTES;
         return take(cold ? 0 : bytes(file, copy), cold && large, copy == null ? null : copy.place());
     }
 
-    /** As the other, for a copy that only earlier states need. */
+    /** Charges the cost of a copy that only earlier states need, and returns false if the budget does not cover it. */
     boolean take(EarlierCopy copy, boolean cold) {
         CopyLocation.Part part = copy.place().in();
         return take(
@@ -74,7 +77,7 @@ final class ReadBudget {
     }
 
     private long bytes(CopyLocation.Part part) {
-        // small gaps in a pack are read, too
+        // Small gaps between the copies in a pack are read too, so they count.
         long gap =
                 last != null && last.object().equals(part.object()) ? part.offset() - last.offset() - last.bytes() : 0;
         return part.bytes() + (gap > 0 && gap <= SmallObjects.MAX_GAP_BYTES ? gap : 0);

@@ -21,8 +21,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Replaces lost and damaged copies in a store: from the volume if the file is online, else from another store. One
- * thread.
+ * Replaces lost and damaged copies in a store: from the volume if the file is online, else from another store. Not
+ * thread-safe.
  */
 final class Repairer {
     private final Volume volume;
@@ -40,8 +40,8 @@ final class Repairer {
     /**
      * Replaces the copy of a file in one store.
      *
-     * @throws DamagedObjectException if there is no sound copy anywhere
-     * @throws UnloadedException after it has asked for the file to be staged; call again
+     * @throws DamagedObjectException if there is no intact copy anywhere
+     * @throws UnloadedException if the file has been requested from tape; call again later
      */
     void repair(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store) throws IOException, FsException {
         Copier copier = new Copier(store, () -> false);
@@ -54,7 +54,8 @@ final class Repairer {
             loads.arrived(ino);
             copy = copier.copy(Copier.version(ino, state), file, true, GivenSum.isSum(given));
         } else {
-            // The copy keeps its version: the file may have changed since, in blocks that are online.
+            // The new copy keeps the data version of the released contents, although online blocks of the file may have
+            // changed since.
             contents = sources.released(ino, file, state);
             try (CopyReader source = sources.openElsewhere(ino, file, contents, store)) {
                 copy = copier.copy(ino, source, contents.mtime(), state);
@@ -80,7 +81,10 @@ final class Repairer {
         }
     }
 
-    /** Other contents at the same version have decayed on the data device: they must not replace the record. */
+    /**
+     * Returns the new record with its checksums. Throws if the same data version now has another SHA-256: the contents
+     * have then decayed on the data device, and must not replace the recorded ones.
+     */
     private ArchiveRecord withSums(ArchiveRecord record, String sha256, @Nullable ArchiveRecord old)
             throws FsException, DamagedObjectException {
         if (old == null || old.version() != record.version() || old.sha256().isEmpty()) {

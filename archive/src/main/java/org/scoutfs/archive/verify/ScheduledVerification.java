@@ -26,19 +26,26 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * One run of verification in one store, as a timer starts it. It searches for missing objects, which is cheap, and then
- * reads copies until its budget is spent. Each of the two goes round the index of contents with a position of its own,
- * which is saved in the store after each step: a run may be killed at any time. After the files, the reading goes
- * through the copies that only earlier states need. Two runs at once only repeat work. One thread.
+ * One run of verification in one store, as started by a timer. It first searches for missing objects, which is cheap,
+ * and then reads copies until its budget is spent. The search and the reading each cycle through the index of contents
+ * in rounds. Their positions are saved in the store after each step, so a run may be killed at any time. After the
+ * files, the reading covers the copies that only earlier states need. Two simultaneous runs only duplicate work. Not
+ * thread-safe.
  */
 public final class ScheduledVerification {
     private static final int STEP_FILES = 4096;
     private static final long STEP_BYTES = 256L << 20;
 
-    /** For each host, if other hosts read too. They wait for each other at the end of a step. */
+    /**
+     * The bytes per host in one step, if several hosts share the reading. They wait for each other at the end of each
+     * step.
+     */
     private static final long SHARED_STEP_BYTES = 4L << 30;
 
-    /** The search of one run ends after so many objects or files: some minutes. */
+    /**
+     * The number of objects after which one run stops searching, which takes some minutes. {@link #MAX_SEARCHED_FILES}
+     * limits the files likewise.
+     */
     private static final long MAX_SEARCHED_OBJECTS = 100_000;
 
     private static final long MAX_SEARCHED_FILES = 10_000_000;
@@ -52,17 +59,19 @@ public final class ScheduledVerification {
     private VerifyState state;
 
     /**
-     * What a run does.
+     * The options of a run.
      *
-     * @param budgetBytes how much it reads
-     * @param everySeconds a round of reading begins no sooner after the beginning of the last one
-     * @param maxAgeSeconds for {@link VerifyState}; null leaves it as it is
-     * @param restoreCold false: cold copies are only compared by length and checksum
+     * @param budgetBytes how many bytes it may read
+     * @param everySeconds the minimum time between the starts of two rounds of reading
+     * @param maxAgeSeconds the value to store in {@link VerifyState}; null keeps the stored one
+     * @param restoreCold if false, cold copies are only compared by length and checksum
      */
     public record Options(
             long budgetBytes, long everySeconds, @Nullable Long maxAgeSeconds, boolean restoreCold, boolean repair) {}
 
-    /** @throws FsException if the store is not that of this volume and its history, or the volume is too old */
+    /**
+     * @throws FsException if the store belongs to another volume or another history, or the volume has format version 1
+     */
     public ScheduledVerification(ArchiveContext context, ArchiveStore store, Options options)
             throws FsException, IOException {
         this.volume = context.volume();
@@ -92,7 +101,10 @@ public final class ScheduledVerification {
                 : new VerifyState(store.history(), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
     }
 
-    /** The state of a store. After a change of history its rounds begin anew. Null if there was no run yet. */
+    /**
+     * Returns the saved verification state of a store; null if there was no run yet. If the history has changed, its
+     * rounds start over.
+     */
     public static @Nullable VerifyState saved(ArchiveStore store) throws IOException {
         VerifyState saved = VerifyState.read(store.storage());
         if (saved == null || saved.history().equals(store.history())) {
@@ -104,7 +116,11 @@ public final class ScheduledVerification {
                 .with(Part.RUN, saved.round(Part.RUN));
     }
 
-    /** @return whether nothing was found damaged or missing */
+    /**
+     * Searches and reads within the limits of one run.
+     *
+     * @return true if nothing was found damaged or missing
+     */
     public boolean run() throws FsException, IOException, InterruptedException {
         searchMissing();
         boolean complete = isDue() && read();
@@ -128,7 +144,7 @@ public final class ScheduledVerification {
         return round == null ? new VerifyRound(clock.wallTime().seconds(), volume.stableSeq()) : round;
     }
 
-    /** None at the end of the round. */
+    /** Returns the next index entries of a round; empty at its end. */
     private List<SeqEntry> next(VerifyRound round) throws FsException {
         return volume.changed(round.next(), STEP_FILES).stream()
                 .filter(entry -> entry.seq() <= round.lastSeq())
@@ -164,7 +180,10 @@ public final class ScheduledVerification {
         }
     }
 
-    /** Also if the last round seems to have begun in the future: the clock was wrong then, or is now. */
+    /**
+     * Returns whether this run should read copies. It also should if the last round seems to have begun in the future,
+     * because the clock was wrong then or is wrong now.
+     */
     private boolean isDue() {
         VerifyRound last = state.round(Part.READ);
         return last == null
@@ -173,7 +192,11 @@ public final class ScheduledVerification {
                 || beganSeconds - last.beganSeconds() >= options.everySeconds;
     }
 
-    /** @return whether the round is complete */
+    /**
+     * Reads copies until the budget is spent.
+     *
+     * @return whether the round is complete
+     */
     private boolean read() throws FsException, IOException, InterruptedException {
         ReadBudget budget = new ReadBudget(options.budgetBytes);
         state = state.with(Part.READING, resume(Part.READING));
@@ -198,7 +221,7 @@ public final class ScheduledVerification {
     }
 
     /**
-     * Goes on in the copies that only earlier states need. Returns false if the budget has ended before the last one.
+     * Continues with the copies that only earlier states need. Returns false if the budget ran out before the last one.
      */
     private boolean readEarlier(ReadBudget budget) throws FsException, IOException, InterruptedException {
         EarlierVerifier earlier = verifier.earlier();
@@ -220,7 +243,10 @@ public final class ScheduledVerification {
         return complete;
     }
 
-    /** A position counts only for the reading that it was saved with. */
+    /**
+     * Returns the position among the earlier copies. A saved position is valid only for the round of reading in which
+     * it was saved.
+     */
     private VerifyRound earlierRound() {
         VerifyRound saved = state.round(Part.EARLIER);
         return saved != null && saved.beganSeconds() == reading().beganSeconds()
@@ -228,7 +254,10 @@ public final class ScheduledVerification {
                 : new VerifyRound(reading().beganSeconds(), 0);
     }
 
-    /** Returns how many of the first copies the budget has room for. A run cannot end between two of one position. */
+    /**
+     * Returns how many copies from the start of the list the budget covers. A run cannot stop between two copies with
+     * the same position.
+     */
     private static int affordable(List<EarlierCopy> step, Set<EarlierCopy> unread, ReadBudget budget) {
         for (int i = 0; i < step.size(); i++) {
             EarlierCopy copy = step.get(i);
@@ -256,7 +285,11 @@ public final class ScheduledVerification {
         return Objects.requireNonNull(state.round(Part.READING));
     }
 
-    /** @return false if the budget has ended before the last one */
+    /**
+     * Verifies the files of some index entries.
+     *
+     * @return false if the budget ran out before the last one
+     */
     private boolean read(List<SeqEntry> entries, ReadBudget budget)
             throws FsException, IOException, InterruptedException {
         List<FileFacts> facts = verifier.facts(inos(entries));
@@ -286,7 +319,11 @@ public final class ScheduledVerification {
         return Exclusion.isMarked(file, store.id()) && ArchiveRecord.of(file, store) == null;
     }
 
-    /** @param stale whether the copies were looked up before another step, which may have taken hours */
+    /**
+     * Verifies the files of one step, and advances the round.
+     *
+     * @param stale whether the copies must be looked up again, because an earlier step may have taken hours
+     */
     private void step(List<SeqEntry> entries, Map<Long, CurrentCopy> copies, boolean stale)
             throws FsException, IOException, InterruptedException {
         List<Long> inos = inos(entries);
@@ -296,7 +333,7 @@ public final class ScheduledVerification {
         verifier.verify(inos, stale ? CurrentCopy.of(verifier.facts(inos), store) : copies);
         Counts found = verifier.counts().minus(before);
         state = state.with(Part.READING, reading().advance(after(entries), found.plus(reported)));
-        // restores that were ordered are read at the end: until then the position stays before them
+        // Copies that wait for a restore are read at the end. Until then, the saved position stays before them.
         if (!verifier.isWaiting()) {
             state = state.activeAt(clock.wallTime().seconds());
             save();

@@ -25,9 +25,12 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
-/** Counts the copies that were found sound, notes when, and gives records the sums that they lack. One thread. */
+/**
+ * Counts the copies that were found intact, records when they were verified, and adds missing checksums to their
+ * records. Not thread-safe.
+ */
 final class SoundCopies {
-    /** Some 15 MiB. */
+    /** The number of verification times that are buffered before they are written; about 15 MiB of memory. */
     private static final int MAX_UNWRITTEN = 100_000;
 
     private static final int RECORDED_TOGETHER = 1024;
@@ -56,7 +59,11 @@ final class SoundCopies {
         this.addsSums = notesTimes;
     }
 
-    /** @param stored bytes that are no holes */
+    /**
+     * Counts a copy that was read and found intact.
+     *
+     * @param stored its size without holes
+     */
     void read(CopyLocation place, long size, long stored) {
         copies++;
         sizeBytes += size;
@@ -64,10 +71,10 @@ final class SoundCopies {
         note(place, new ReadTimes.Times(clock.wallTime().seconds(), 0));
     }
 
-    /** A cold copy has the length and the checksum with which it was written. */
+    /** Counts a copy that was not read, but still has the length and the checksum with which it was written. */
     void compared(CopyLocation place) {
         cold++;
-        // Media in drives have one date each.
+        // A tape store keeps one date per cartridge instead of one per copy.
         if (!store.layout().needsDrives()) {
             note(place, new ReadTimes.Times(0, clock.wallTime().seconds()));
         }
@@ -82,17 +89,17 @@ final class SoundCopies {
         }
     }
 
-    /** A read-only store can be verified. */
+    /** Writes the buffered verification times. A failure is only logged, so that a read-only store can be verified. */
     void writeTimes() {
         try {
             times.write();
         } catch (IOException e) {
             notesTimes = false;
-            log.problem("cannot note in " + store.location() + " when copies were read: " + Reason.of(e));
+            log.problem("cannot save the verification times in " + store.location() + ": " + Reason.of(e));
         }
     }
 
-    /** Reports a sum that was given after the file was archived, if it is not that of the copy. */
+    /** Reports a checksum that a user gave after the file was archived, if it differs from that of the copy. */
     void compareGivenSum(@Nullable String attribute, ArchiveRecord record) {
         if (GivenSum.differs(attribute, record)) {
             wrongSums++;
@@ -101,12 +108,15 @@ final class SoundCopies {
         }
     }
 
-    /** Not for a store that is only lent to the volume, nor on a volume that cannot be written. */
+    /**
+     * Returns whether missing checksums are added to records. False if the volume does not own the store, or cannot be
+     * written.
+     */
     boolean addsSums() {
         return addsSums;
     }
 
-    /** Replaces the records of files that are still at the versions that these name. */
+    /** Stores records with added checksums, in the files that still have the data versions of these records. */
     void addSums(List<ArchiveRecord> records) throws FsException {
         for (int first = 0; addsSums && first < records.size(); first += RECORDED_TOGETHER) {
             List<ArchiveRecord> some = records.subList(first, Math.min(records.size(), first + RECORDED_TOGETHER));
@@ -122,7 +132,10 @@ final class SoundCopies {
         }
     }
 
-    /** Unless the file has got another record meanwhile. A failure does not make the copy less sound. */
+    /**
+     * Stores a record with an added checksum, unless the file has got another record meanwhile. A failure is only
+     * logged, since the copy is intact anyway.
+     */
     void addSum(ArchiveRecord record) throws FsException {
         if (!addsSums) {
             return;
@@ -145,7 +158,11 @@ final class SoundCopies {
         }
     }
 
-    /** @param bytes of a copy that is being read */
+    /**
+     * Shows the progress line.
+     *
+     * @param bytes how much of the current copy has been read
+     */
     void showProgress(long bytes) {
         log.progress("verified " + Counted.of(copies, "object") + ", " + ByteSizes.humanSpaced(sizeBytes + bytes));
     }
@@ -154,7 +171,7 @@ final class SoundCopies {
         return new VerifyRound.Counts(copies, storedBytes, cold, damaged, wrongSums);
     }
 
-    /** Of the files whose copies were read, with their holes. */
+    /** Returns the total size, including holes, of the files whose copies were read. */
     long sizeBytes() {
         return sizeBytes;
     }

@@ -16,9 +16,9 @@ import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.Reason;
 
 /**
- * Keeps {@code tables/} true for the objects that verification reads: it records the server's checksum of one that was
- * rewritten, and in a repair also replaces tables that are lost or damaged. It also counts the rewritten objects that
- * stay unread. No failure here makes a copy less sound. One thread.
+ * Keeps {@code tables/} up to date for the objects that verification reads. It records the server's new checksum of a
+ * rewritten object and, in a repair, also replaces lost or damaged tables. It also counts the rewritten objects that
+ * stay unread. A failure here never makes a copy count as damaged. Not thread-safe.
  */
 final class TableRenewal {
     private static final int MAX_KNOWN_PACKS = 10_000;
@@ -30,7 +30,7 @@ final class TableRenewal {
     private volatile boolean writes;
     private long rewritten;
 
-    /** @param writes false for a store that is only lent to the volume */
+    /** @param writes whether tables may be written; false if the volume does not own the store */
     TableRenewal(ArchiveStore store, AgentLog log, boolean repair, boolean writes) {
         this.store = store;
         this.log = log;
@@ -44,12 +44,12 @@ final class TableRenewal {
         T run() throws IOException;
     }
 
-    /** Whether the table of an object of its own has to be renewed. Any thread. */
+    /** Returns whether the table of an object outside a pack must be renewed. May be called from any thread. */
     boolean isStale(CopyLocation place) throws IOException {
         return !place.isInPack() && findStale(place) != null;
     }
 
-    /** Has an open object read, and renews its table if that succeeds. */
+    /** Runs the read of an open object, and renews the object's table if the read succeeds and the table is stale. */
     <T> T read(CopyLocation place, StoredObject object, Reading<T> reading) throws IOException {
         ObjectStorage.Info stale = place.isInPack() ? null : findStale(place);
         T result = reading.run();
@@ -65,14 +65,17 @@ final class TableRenewal {
         return result;
     }
 
-    /** Is called after neighbours in a pack were read. A pack that has shown damage keeps its table. */
+    /**
+     * Renews a pack's table, if necessary, after a group of its copies was read. A pack that has shown damage keeps its
+     * table.
+     */
     void readTogether(SmallObjects group, List<SmallObjects.Contents> sound) throws IOException {
         if (sound.size() == group.places().size()) {
             readInPack(group.places().getFirst());
         }
     }
 
-    /** Is called after a copy in a pack was read. */
+    /** Renews a pack's table, if necessary, after one of its copies was read. */
     void readInPack(CopyLocation place) throws IOException {
         ObjectStorage.Info stale = knownPacks.add(place.object()) ? findStale(place) : null;
         if (knownPacks.size() > MAX_KNOWN_PACKS) {
@@ -83,7 +86,7 @@ final class TableRenewal {
                 store.tables().renewPack(stale);
             }
         } catch (ObjectException | NoSuchFileException e) {
-            // The pack was pruned just now, or has damage. A copy that is needed reports its own.
+            // The pack was pruned just now, or is damaged. Damage to a needed copy is reported when that copy is read.
         } catch (IOException e) {
             stopWriting(e);
         }
@@ -105,7 +108,8 @@ final class TableRenewal {
     }
 
     /**
-     * Counts a copy that stays unread in a rewritten object. Only the first is named: a whole bucket may have moved.
+     * Counts a copy that stays unread because its object was rewritten. Only the first one is logged, because a whole
+     * bucket may have been moved.
      */
     void leftUnverified(ObjectException why) {
         if (rewritten++ == 0) {

@@ -54,12 +54,12 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * Reads back from one store what the records of files name, its catalog, and the copies that only earlier states of it
- * name, and compares checksums. Records of earlier releases get their SHA-256. Copies on tape are only compared with
- * the indexes. One thread.
+ * Verifies one store. It reads back the copies of the volume's files, the catalog, and the copies that only earlier
+ * states need, and compares their checksums. Records from older versions of ScoutFS get their missing SHA-256. Copies
+ * on tape are only compared with the indexes. Not thread-safe.
  */
 public final class Verifier {
-    /** About a pack of small files. */
+    /** The number of files that are verified together; about as many as a pack holds. */
     private static final int BATCH = 16_384;
 
     private static final int MAX_REPORTED = 100_000;
@@ -82,22 +82,25 @@ public final class Verifier {
     private final PresentCopies present;
     private final SharedQueue<CurrentCopy> queue;
 
-    /** Files that a repair verifies again after it has sought their copies in all packs; null while it does that. */
+    /**
+     * The files that a repair verifies again after it has searched all packs for their copies; null during that second
+     * pass.
+     */
     private @Nullable InodeSet unplaced = new InodeSet();
 
-    /** The files that the store has notes of damage for. */
+    /** The files for which the store has damage notes. */
     private final Set<Long> noted;
 
-    /** Files that wait for a batch. */
+    /** The files that wait to be verified in the next batch. */
     private final List<Long> added = new ArrayList<>();
 
-    /** Files whose copies a search has reported: they are not read, and not counted twice. */
+    /** The files whose copies {@link #search} has reported as damaged. They are neither read nor counted again. */
     private final Set<Long> reported = new HashSet<>();
 
-    /** What a search has just found out about the file that is verified: the store need not be asked again. */
+    /** The damage that a search has just found for the current file, so that the store need not be asked again. */
     private ObjectSearch.@Nullable Lost<CurrentCopy> lost;
 
-    /** What was read ahead of the file that is verified. */
+    /** The result of reading the current file's copy ahead of time; null if it was not read ahead. */
     private PresentCopies.@Nullable Read readEarly;
 
     private boolean waiting;
@@ -110,8 +113,8 @@ public final class Verifier {
     /**
      * What is done besides reading.
      *
-     * @param repair damaged copies are replaced
-     * @param restoreCold false: cold copies are only compared by length and checksum
+     * @param repair whether damaged copies are replaced
+     * @param restoreCold if false, cold copies are only compared by length and checksum
      */
     record Options(boolean repair, boolean restoreCold) {}
 
@@ -146,8 +149,8 @@ public final class Verifier {
     }
 
     /**
-     * The catalog, and all files of the volume in the order of their changes. {@link #finish} then verifies the copies
-     * that only earlier states need.
+     * Verifies the catalog, and all files of the volume in the order of their changes. {@link #finish} then verifies
+     * the copies that only earlier states need.
      */
     public void verifyAll() throws FsException, IOException, InterruptedException {
         verifyCatalog();
@@ -180,8 +183,8 @@ public final class Verifier {
         damagedStates = damaged.size();
         if (latest == null || !damaged.contains(latest)) {
             if (!damaged.isEmpty()) {
-                log.problem(
-                        "only earlier states of the catalog are damaged: they cannot be restored, and go with prune");
+                log.problem("only earlier states of the catalog are damaged: they cannot be restored, and prune removes"
+                        + " them when they are old enough");
             }
             if (noted.contains(DamageNotes.CATALOG)) {
                 tryToWrite(() -> store.damage().remove(DamageNotes.CATALOG));
@@ -192,8 +195,8 @@ public final class Verifier {
                 .add(new DamageNotes.Note(
                         DamageNotes.CATALOG, "catalog", "the latest state of the catalog is damaged"));
         if (repairer == null) {
-            log.problem("the latest state cannot be restored: 'scoutfs archive verify --all --repair' has a new one"
-                    + " written");
+            log.problem("the latest state cannot be restored: 'scoutfs archive verify --all --repair' makes the agent"
+                    + " write a new one");
         } else {
             catalog.requestRebuild();
             log.plain("the agent writes a complete new state of the catalog within ten minutes, or when it is started");
@@ -205,18 +208,21 @@ public final class Verifier {
         void run() throws FsException, IOException;
     }
 
-    /** A read-only store can be verified. */
+    /**
+     * Runs a change of the damage notes. A failure of the store is only logged, so that a read-only store can be
+     * verified.
+     */
     private void tryToWrite(Write write) throws FsException {
         try {
             write.run();
         } catch (IOException e) {
-            log.problem("the notes of damage in " + store.location() + " stay as they are: " + Reason.of(e));
+            log.problem("cannot update the damage notes in " + store.location() + ": " + Reason.of(e));
         }
     }
 
     /**
-     * What a file would be staged from. A cold copy is only ordered, and read by {@link #finish}. That also does the
-     * repair of a copy whose pack is gone.
+     * Verifies the copy that a file would be staged from. For a cold copy it only orders the restore, and
+     * {@link #finish} reads it. {@link #finish} also repairs a copy whose pack is gone.
      */
     public void verify(long ino) throws FsException, IOException, InterruptedException {
         run.run(ino, null);
@@ -226,7 +232,10 @@ public final class Verifier {
         }
     }
 
-    /** As {@link #verify(long)}, but together with other files, at the latest in {@link #finish}. */
+    /**
+     * Queues a file to be verified like {@link #verify(long)}, but in a batch with others, at the latest in
+     * {@link #finish}.
+     */
     public void add(long ino) throws FsException, IOException, InterruptedException {
         added.add(ino);
         if (added.size() >= BATCH) {
@@ -234,23 +243,27 @@ public final class Verifier {
         }
     }
 
-    /** Those that were {@linkplain #add added}. Cold copies are only ordered. */
+    /** Verifies the files that were {@linkplain #add added}. For cold copies it only orders the restore. */
     public void verifyAdded() throws FsException, IOException, InterruptedException {
         List<Long> inos = List.copyOf(added);
         added.clear();
         verify(inos, CurrentCopy.of(facts(inos), store));
     }
 
-    /** None on format version 1. What is wrong with a file is reported when it is verified alone. */
+    /**
+     * Returns the facts of files; empty on format version 1. A damaged file is skipped here, and reported when it is
+     * verified by itself.
+     */
     List<FileFacts> facts(List<Long> inos) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         return indexes == null || inos.isEmpty() ? List.of() : indexes.facts(inos, false, (_, _) -> {});
     }
 
     /**
-     * Neighbours in a pack are read together; all other files, and those that show any fault, one by one.
+     * Verifies files. Neighbours in a pack are read together. All other files, and those that show any fault, are read
+     * one by one.
      *
-     * @param current of these files, or of more
+     * @param current the current copies of these files; may contain others, too
      */
     void verify(List<Long> inos, Map<Long, CurrentCopy> current) throws FsException, IOException, InterruptedException {
         List<CurrentCopy> copies = inos.stream()
@@ -282,7 +295,7 @@ public final class Verifier {
         verifyEach(inos.stream().filter(ino -> !done.contains(ino)).toList(), List.of());
     }
 
-    /** Returns how many hosts read copies for it, as far as that is known. */
+    /** Returns how many hosts read copies for this verification, as far as is known. */
     int hosts() {
         return queue.hosts();
     }
@@ -326,7 +339,11 @@ public final class Verifier {
         return needsDrives ? StoreLink.serial() : store.links().down();
     }
 
-    /** @param copies those that may be read ahead */
+    /**
+     * Verifies files one by one.
+     *
+     * @param copies the copies that may be read ahead
+     */
     private void verifyEach(List<Long> inos, List<CurrentCopy> copies)
             throws FsException, IOException, InterruptedException {
         Map<Long, CurrentCopy> early = new HashMap<>();
@@ -375,7 +392,10 @@ public final class Verifier {
         sound.showProgress(0);
     }
 
-    /** Reports, and repairs if that is asked for, the copies that can be seen to be damaged without reading them. */
+    /**
+     * Finds the copies whose damage shows without reading them, reports them, and repairs them if a repair was
+     * requested.
+     */
     ObjectSearch.Found<CurrentCopy> search(Collection<CurrentCopy> copies)
             throws FsException, IOException, InterruptedException {
         ObjectSearch.Found<CurrentCopy> found = search.find(copies, CurrentCopy::place);
@@ -405,17 +425,20 @@ public final class Verifier {
                         .collect(Collectors.toSet());
     }
 
-    /** How many objects {@link #search} has asked the store for. */
+    /** Returns how many objects {@link #search} has asked the store about. */
     long searchedObjects() {
         return search.objects();
     }
 
-    /** Whether {@link #search} has counted the copy of a file as damaged. */
+    /** Returns whether {@link #search} has counted the copy of a file as damaged. */
     boolean isReported(long ino) {
         return reported.contains(ino);
     }
 
-    /** Verifies the files that were added, waits for the cold copies and verifies them, and notes the times. */
+    /**
+     * Verifies the files that are still queued, waits for the cold copies and verifies them, and saves the verification
+     * times.
+     */
     public void finish() throws FsException, IOException, InterruptedException {
         verifyAdded();
         writeTimes();
@@ -425,12 +448,15 @@ public final class Verifier {
         writeTimes();
         if (verifiesEarlier) {
             verifiesEarlier = false;
-            // This comes last: a repair leaves the old place of a file to the earlier states.
+            // This comes last, because after a repair only the earlier states refer to a file's old location.
             earlier.verifyAll();
         }
     }
 
-    /** Rebuilds the lists of moves. A file whose copy is still not found is then repaired as any other. */
+    /**
+     * Rebuilds the move lists, and verifies the postponed files again. A file whose copy is still not found is repaired
+     * like any other.
+     */
     private void verifyUnplaced() throws FsException, IOException, InterruptedException {
         InodeSet inos = Objects.requireNonNull(unplaced);
         unplaced = null;
@@ -446,7 +472,7 @@ public final class Verifier {
         }
     }
 
-    /** Leaves a file to {@link #finish}, and returns true, if a repair may find its copy in another pack. */
+    /** Postpones a file until {@link #finish} and returns true, if a repair may find its copy in another pack. */
     private boolean seeksInPacks(@Nullable ArchiveRecord record) throws IOException {
         InodeSet inos = unplaced;
         if (repairer == null || inos == null || record == null || !moves.add(record.place())) {
@@ -457,7 +483,10 @@ public final class Verifier {
         return true;
     }
 
-    /** Whether some file has been left to {@link #finish} because a copy is cold, or is sought in all packs. */
+    /**
+     * Returns whether any file was postponed until {@link #finish}, because its copy is cold or must be searched for in
+     * all packs.
+     */
     boolean isWaiting() {
         return waiting;
     }
@@ -467,7 +496,7 @@ public final class Verifier {
     }
 
     private void verifyNow(long ino) throws FsException, IOException {
-        // a repair copies as the archiver does
+        // The file is opened as the archiver opens it, because a repair may copy it.
         try (VolumeFile file = volume.open(ino, Volume.Access.READ_DEVICE)) {
             VolumeFile.State state = file.state();
             if (!state.regular() || state.size() == 0) {
@@ -492,7 +521,8 @@ public final class Verifier {
             if (!recorded && isNameless(ino)) {
                 return;
             }
-            // The agents have yet to give a new store the released files, and give a retiring one no more.
+            // A missing copy is no damage here: the agents have yet to copy released files to a new store, and copy
+            // nothing to a retiring one.
             boolean copiesNow = repairer != null && !needsDrives;
             if (!recorded && !copiesNow && stores.settings().store(store.id()) != null && isElsewhere(ino)) {
                 unarchived++;
@@ -540,7 +570,10 @@ public final class Verifier {
         }
     }
 
-    /** A program of this host, such as an NFS server, still has a removed file open. No new store gets a copy of it. */
+    /**
+     * Returns whether a file was removed but is still open in a program of this host, such as an NFS server. A new
+     * store gets no copy of such a file.
+     */
     private boolean isNameless(long ino) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         return indexes != null
@@ -548,7 +581,7 @@ public final class Verifier {
                         .isEmpty();
     }
 
-    /** Whether a store that the volume still uses has the contents of a released file. */
+    /** Returns whether a store that the volume still uses has the contents of a released file. */
     private boolean isElsewhere(long ino) throws FsException {
         Set<Long> usable = stores.settings().ids(KnownStore.State::isUsable);
         stores.all().forEach(open -> usable.add(open.id()));
@@ -557,7 +590,7 @@ public final class Verifier {
                 .anyMatch(record -> usable.contains(record.store()));
     }
 
-    /** Whether a rule keeps a file from this store. */
+    /** Returns whether a rule excludes a file from this store. */
     private boolean isExcluded(long ino) throws FsException {
         return facts(List.of(ino)).stream().anyMatch(file -> Exclusion.isMarked(file, store.id()));
     }
@@ -582,12 +615,12 @@ public final class Verifier {
         log.plain(volume.name(ino) + ": " + why.getMessage() + "; made anew");
     }
 
-    /** So far; without the catalog. */
+    /** Returns the counts of the copies so far. The catalog is not included. */
     public VerifyRound.Counts counts() {
         return sound.counts(run.failed()).plus(earlier.counts());
     }
 
-    /** Copies, and states of the catalog. */
+    /** Returns the number of damaged copies plus the number of damaged states of the catalog. */
     public long damaged() {
         return counts().damaged() + damagedStates;
     }

@@ -1,12 +1,16 @@
 /**
- * Verifying: copies and the catalog are read back and compared with their checksums, and damaged copies are repaired.
+ * Verifies a store: reads back copies and the catalog, compares them with their checksums, and repairs damaged copies.
  *
- * <p>After the files come the copies that only earlier states need ({@code EarlierVerifier}). A repair also rebuilds
- * what can be derived from packs and objects: the lists in {@code moved/} ({@code LostMoves}) and {@code tables/}
- * ({@code TableRenewal}).
+ * <p>{@code Verifier} checks the copies of the volume's files first, and then those that only earlier states need
+ * ({@code EarlierVerifier}). A repair also rebuilds what can be derived from packs and objects: the move lists in
+ * {@code moved/} ({@code LostMoves}) and the tables in {@code tables/} ({@code TableRenewal}).
  *
- * <p>A batch only ever finds copies sound: a file that shows any fault in it is verified again alone, and only that
- * reports damage. Scheduled runs keep their position and the times of reading in the store (docs/dev/archive-store.md).
+ * <p>Reading in batches can only confirm that copies are intact. A file that shows any fault in a batch is verified
+ * again by itself, and only this second check reports damage. Scheduled runs ({@code ScheduledVerification}) keep their
+ * position and the read times in the store (docs/dev/archive-store.md).
+ *
+ * <p>{@code ContentsScrub} checks the other direction: it compares the contents on the data device with the store's
+ * checksums.
  */
 @NullMarked
 package org.scoutfs.archive.verify;

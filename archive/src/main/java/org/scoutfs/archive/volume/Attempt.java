@@ -3,28 +3,28 @@ package org.scoutfs.archive.volume;
 import org.scoutfs.error.FsException;
 
 /**
- * A call on a volume whose failure says what it was to do: "Operation not permitted" alone does not tell an
- * administrator what is not.
+ * Runs a call on a volume, and adds the attempted action to the message if it fails. "Operation not permitted" alone
+ * would not tell an administrator which operation.
  */
 final class Attempt {
     private Attempt() {}
 
-    /** Calls that have a result. */
+    /** A call that has a result. */
     @FunctionalInterface
     interface Call<T> {
         T run() throws FsException;
     }
 
-    /** Calls that have none. */
+    /** A call that has no result. */
     @FunctionalInterface
     interface Step {
         void run() throws FsException;
     }
 
     /**
-     * Runs it.
+     * Runs a call and returns its result.
      *
-     * @param what completes "cannot ..."
+     * @param what the action, as words that complete "cannot ..."
      * @throws FsException with the errno of the call
      */
     static <T> T to(String what, Call<T> call) throws FsException {
@@ -40,7 +40,7 @@ final class Attempt {
         }
     }
 
-    /** As the other. */
+    /** Runs a call that has no result, like {@link #to(String, Call)}. */
     static void to(String what, Step step) throws FsException {
         Attempt.<Boolean>to(what, () -> {
             step.run();

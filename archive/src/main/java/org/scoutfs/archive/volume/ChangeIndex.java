@@ -4,9 +4,9 @@ import java.util.List;
 import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
-/** Reads the volume's index of changed contents in order, the least recently changed file first. One thread. */
+/** Reads the volume's index of changed contents in order, the least recently changed file first. Not thread-safe. */
 public final class ChangeIndex {
-    /** Before all files. */
+    /** The position before the first entry of the index. */
     public static final SeqEntry START = new SeqEntry(0, 0);
 
     private static final int BATCH = 1024;
@@ -15,7 +15,11 @@ public final class ChangeIndex {
     private final int batch;
     private SeqEntry next;
 
-    /** @param first the first entry to give, if it is there */
+    /**
+     * Creates a reader that returns up to {@code batch} entries at a time.
+     *
+     * @param first the position at which to begin; an entry at exactly this position is included
+     */
     public ChangeIndex(Volume volume, SeqEntry first, int batch) {
         this.volume = volume;
         this.next = first;
@@ -26,7 +30,7 @@ public final class ChangeIndex {
         this(volume, first, BATCH);
     }
 
-    /** The next entries; none at the present end, after which later calls give later changes. */
+    /** Returns the next entries; none at the current end of the index. Later calls then return later changes. */
     public List<SeqEntry> next() throws FsException {
         List<SeqEntry> entries = volume.changed(next, batch);
         if (!entries.isEmpty()) {
@@ -35,17 +39,17 @@ public final class ChangeIndex {
         return entries;
     }
 
-    /** Gives entries again, from one on. */
+    /** Moves the reader back, so that it returns the entries from {@code first} on again. */
     public void rewind(SeqEntry first) {
         next = first;
     }
 
-    /** As {@link #next}, without their seqs. */
+    /** Returns the inode numbers of the next entries: see {@link #next}. */
     public List<Long> nextInos() throws FsException {
         return next().stream().map(SeqEntry::ino).toList();
     }
 
-    /** The place that follows an entry. */
+    /** Returns the position in the index directly after an entry. */
     public static SeqEntry after(long seq, long ino) {
         return ino == -1L ? new SeqEntry(seq + 1, 0) : new SeqEntry(seq, ino + 1);
     }

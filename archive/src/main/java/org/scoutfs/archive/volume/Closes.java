@@ -13,28 +13,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes files on kernels before 5.16. There each close waits for the lock of the inode, which a write holds while it
- * waits for the agent. So another thread closes, and the caller goes on if that takes long. All threads.
+ * Closes files on kernels before 5.16. On those, each close waits for the inode's lock, which a write holds while it
+ * waits for the agent. So another thread closes the file, and the caller continues if that takes long. Thread-safe.
  */
 final class Closes {
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
     private static final long WAIT_MS = 200;
 
-    /** Null if the kernel of this host needs none. */
+    /** The instance for this host, or null if its kernel does not need one. */
     static final @Nullable Closes OF_HOST = areNeededOn(System.getProperty("os.version", "")) ? new Closes() : null;
 
     private final Executor threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("archive-close-", 0).factory());
 
     /**
-     * By inode, the last close that has not ended. The closes of one inode follow each other, and so take one thread.
+     * The last unfinished close of each inode. The closes of one inode run one after the other, and so take only one
+     * thread.
      */
     private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
     static boolean areNeededOn(String kernel) {
-        Matcher release = RELEASE.matcher(kernel);
-        return release.lookingAt()
-                && Integer.parseInt(release.group(1)) * 1000 + Integer.parseInt(release.group(2)) < 5016;
+        Matcher version = RELEASE.matcher(kernel);
+        return version.lookingAt()
+                && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2)) < 5016;
     }
 
     void close(long ino, Runnable close) {
@@ -47,11 +48,11 @@ final class Closes {
         try {
             forgotten.get(WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // It ends when the write has got its contents or its space.
+            // The close finishes once the waiting write has got its contents or its space.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a close has failed", e.getCause());
+            throw new IllegalStateException("closing a file has failed", e.getCause());
         }
     }
 }

@@ -18,7 +18,10 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
-/** What has changed in a mounted volume, read from its metadata device beside the mounts. One thread. */
+/**
+ * Reads what has changed in a mounted volume directly from its metadata device, while the mounts keep running. Not
+ * thread-safe.
+ */
 public final class CommittedChanges implements VolumeChanges, AutoCloseable {
     private final Host host;
     private final BlockDevice meta;
@@ -26,9 +29,9 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
     private boolean closed;
 
     /**
-     * Of the volume on a device.
+     * Reads the volume on a metadata device.
      *
-     * @param host closed with this, as is the device, also if this fails
+     * @param host is closed with this object, like the device; both are also closed if this constructor fails
      */
     CommittedChanges(Host host, BlockDevice meta) throws FsException, IOException {
         this.host = host;
@@ -42,7 +45,11 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
         }
     }
 
-    /** @param directory anywhere within a mount of this host */
+    /**
+     * Opens the metadata device of a mounted volume.
+     *
+     * @param directory any directory within a mount on this host
+     */
     static CommittedChanges of(Path directory) throws FsException, IOException, InterruptedException {
         Path device = MountedDevices.at(directory).metaDevice();
         Host host = Host.system();
@@ -60,12 +67,12 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
         return catalog.read(afterSeq, visitor);
     }
 
-    /** As {@link CommittedCatalog#changedInodes}. */
+    /** Calls {@link CommittedCatalog#changedInodes} for this volume. */
     public long[] changedInodes(SeqEntry first, int limit) throws FsException {
         return catalog.changedInodes(first.seq(), first.ino(), limit);
     }
 
-    /** As {@link CommittedCatalog#namelessFiles}. */
+    /** Calls {@link CommittedCatalog#namelessFiles} for this volume. */
     public List<NamelessFile> namelessFiles(int limit) throws FsException {
         return catalog.namelessFiles(limit);
     }

@@ -12,16 +12,20 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.Vfs;
 
-/** An inode of an {@link EmbeddedVolume}. */
+/** An open inode of an {@link EmbeddedVolume}. */
 final class EmbeddedFile implements VolumeFile {
     private static final int MAX_BYTES = 1 << 20;
-    /** Also what was allocated beyond the end of the file. */
+    /** A length that covers all blocks of a file, including those allocated beyond its end. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
     private final Vfs vfs;
     private final OpenFile file;
 
-    /** @param file is released with this */
+    /**
+     * Wraps an open file.
+     *
+     * @param file is closed with this object
+     */
     EmbeddedFile(Vfs vfs, OpenFile file) {
         this.vfs = vfs;
         this.file = file;
@@ -29,7 +33,7 @@ final class EmbeddedFile implements VolumeFile {
 
     @Override
     public State state() throws FsException {
-        Attributes now = Attempt.to("look at the file", () -> vfs.getVersions(file.ino()));
+        Attributes now = Attempt.to("read the attributes of the file", () -> vfs.getVersions(file.ino()));
         return new State(
                 Modes.isRegular(now.mode()),
                 now.size(),
@@ -51,7 +55,8 @@ final class EmbeddedFile implements VolumeFile {
         if (!Thread.currentThread().isVirtual()) {
             return Attempt.to("read the file", () -> vfs.read(file, offset, to));
         }
-        // then another thread may read the device, which cannot use memory of this one alone
+        // For a virtual thread, another thread may do the device read, and it cannot use memory that is confined to
+        // this one.
         MemorySegment bytes = MemorySegment.ofArray(new byte[(int) Math.min(to.byteSize(), MAX_BYTES)]);
         int count = Attempt.to("read the file", () -> vfs.read(file, offset, bytes));
         MemorySegment.copy(bytes, 0, to, 0, count);
@@ -97,7 +102,7 @@ final class EmbeddedFile implements VolumeFile {
     @Override
     public void setRecord(String name, String text) throws FsException {
         Attempt.to(
-                "record in the file where its contents are",
+                "set an archive attribute of the file",
                 () -> vfs.setxattr(
                         EmbeddedVolume.CALLER,
                         file.ino(),
@@ -119,7 +124,7 @@ final class EmbeddedFile implements VolumeFile {
 
     @Override
     public void stage(long version, long offset, MemorySegment bytes) throws FsException {
-        // after a part was staged, the next call reports why the rest was not
+        // If a call stages only some of the bytes, the next call reports why.
         for (long done = 0; done < bytes.byteSize(); ) {
             long at = offset + done;
             MemorySegment rest = bytes.asSlice(done);

@@ -23,7 +23,7 @@ import org.scoutfs.vfs.Vfs;
 final class EmbeddedIndexes implements VolumeIndexes {
     private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
     private static final int MAX_ENTRIES = 1024;
-    /** Behind "." and "..". */
+    /** The directory position of the first entry after "." and "..". */
     private static final long FIRST_NAME = 2;
 
     private final Vfs vfs;

@@ -32,8 +32,8 @@ import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * A volume that this process has mounted itself: the calls behind the ioctls of {@link MountedVolume}, without a
- * kernel.
+ * A volume that this process has mounted itself. It directly calls the code behind the ioctls that
+ * {@link MountedVolume} uses, without the kernel.
  */
 public final class EmbeddedVolume implements Volume {
     public static final SimpleCredentials CALLER = SimpleCredentials.root();
@@ -49,13 +49,17 @@ public final class EmbeddedVolume implements Volume {
     private final Vfs vfs;
     private final DeviceOpener meta;
 
-    /** Opens the metadata device once more, so that it shows what all hosts write. */
+    /** Opens the metadata device a second time, so that reads show what all hosts write. */
     @FunctionalInterface
     public interface DeviceOpener {
         BlockDevice open() throws IOException;
     }
 
-    /** @param mount stays the caller's */
+    /**
+     * Wraps a mount.
+     *
+     * @param mount still belongs to the caller, who unmounts it
+     */
     public EmbeddedVolume(Host host, Mount mount, DeviceOpener meta) {
         this.host = host;
         this.mount = mount;
@@ -124,7 +128,7 @@ public final class EmbeddedVolume implements Volume {
             OpenFile file = vfs.open(CALLER, ino, (Modes.isRegular(found.mode()) ? flags : 0) | Modes.O_NOATIME);
             return new EmbeddedFile(vfs, file);
         } finally {
-            // the open file keeps it
+            // The open file keeps its own reference to the inode.
             vfs.forget(ino, 1);
         }
     }
@@ -159,7 +163,7 @@ public final class EmbeddedVolume implements Volume {
             return vfs.archiveFiles().dataWaitErr(CALLER, ino, offset, count, ops, -errno.number());
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
-                // this mount does not have the inode in use: nobody waits
+                // This mount is not using the inode, so no program waits for it.
                 return 0;
             }
             throw e;
@@ -235,7 +239,7 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public void close() {
-        // the caller has mounted it, and unmounts it
+        // The caller has mounted the volume, and unmounts it.
     }
 
     public static byte[] bytes(String text) {

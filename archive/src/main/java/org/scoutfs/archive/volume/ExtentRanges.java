@@ -6,17 +6,17 @@ import java.util.function.Predicate;
 import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 
-/** Which bytes of a file are offline or online, from its extents. */
+/** Computes from a file's extents which of its bytes are offline or online. */
 final class ExtentRanges {
     private static final int EXTENTS = 512;
     private static final int FEW_EXTENTS = 8;
 
     private ExtentRanges() {}
 
-    /** Gives extents of a file. */
+    /** Reads the extents of a file. */
     @FunctionalInterface
     interface Extents {
-        /** Those from a place on, as many as there are or {@code most}. */
+        /** Returns up to {@code most} extents of a range of the file. */
         List<MappedExtent> from(long offset, long bytes, int most) throws FsException;
     }
 
@@ -28,7 +28,7 @@ final class ExtentRanges {
         return between(from, to, source, extent -> !extent.offline(), Integer.MAX_VALUE);
     }
 
-    /** As {@link VolumeFile#nextData}, for a file of some size. */
+    /** Implements {@link VolumeFile#nextData} for a file of the given size. */
     static long nextData(long offset, long size, Extents source) throws FsException {
         List<VolumeFile.Range> first = between(offset, size, source, extent -> !extent.unwritten(), 1);
         return first.isEmpty() ? -1 : first.getFirst().from();

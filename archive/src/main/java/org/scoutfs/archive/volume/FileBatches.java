@@ -24,13 +24,15 @@ import org.scoutfs.fs.ReadTimes;
 import org.scoutfs.libc.NameText;
 
 /**
- * Calls for many files at once. Only daemons of this project know them; of other mounts all files are left out, and the
- * agent does the same with a dozen calls for each. All threads.
+ * Sends calls that handle many files at once. Only this project's daemons support them. On other mounts these calls
+ * handle no file, and the agent does the same work with a dozen calls for each file. Thread-safe.
  */
 final class FileBatches {
     private static final int ANSWER_BYTES = 1 << 20;
 
-    /** Room for a thousand waiting programs, and for four more with each file. */
+    /**
+     * The base size of the answer that lists waiting programs: room for a thousand. Each file adds room for four more.
+     */
     private static final int PROGRAMS_BYTES = 24_000;
 
     private static final int PROGRAMS_BYTES_PER_FILE = 96;
@@ -38,12 +40,16 @@ final class FileBatches {
     private final IoctlFile mount;
     private final Set<BulkOrder> unknown = ConcurrentHashMap.newKeySet();
 
-    /** @param mount a directory of the volume */
+    /**
+     * Creates the batch calls for one mount.
+     *
+     * @param mount an open directory of the volume
+     */
     FileBatches(IoctlFile mount) {
         this.mount = mount;
     }
 
-    /** As {@link Volume#small}. */
+    /** Reads many small files at once, for {@link Volume#small}. */
     List<SmallFile> read(List<Long> inos, String attribute) {
         List<SmallFile> small = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
@@ -64,12 +70,12 @@ final class FileBatches {
         return small;
     }
 
-    /** As {@link Volume#setRecords}. */
+    /** Sets the records of many files at once, for {@link Volume#setRecords}. */
     Set<Long> record(String attribute, List<FileRequest.Item> records) {
         return change(BulkOrder.RECORD_FILES, attribute, records);
     }
 
-    /** As {@link Volume#releaseFiles}. */
+    /** Releases many files at once, for {@link Volume#releaseFiles}. */
     Set<Long> release(List<FileRequest.Item> files) {
         return change(BulkOrder.RELEASE_FILES, "", files);
     }
@@ -89,7 +95,9 @@ final class FileBatches {
         return done;
     }
 
-    /** As {@link Volume#stageSmall}; null if the mount does not do that. */
+    /**
+     * Stages many small files at once, for {@link Volume#stageSmall}. Returns null if the call is unsupported or fails.
+     */
     @Nullable
     Set<Long> stage(List<StagedFile> files) {
         try (Arena arena = Arena.ofConfined()) {
@@ -107,7 +115,10 @@ final class FileBatches {
         }
     }
 
-    /** As {@link Volume#waitingPrograms}; null if the mount does not say. */
+    /**
+     * Lists the programs that wait for these files, for {@link Volume#waitingPrograms}. Returns null if the call is
+     * unsupported or fails.
+     */
     @Nullable
     List<WaitingProgram> waitingPrograms(List<Long> inos) {
         try (Arena arena = Arena.ofConfined()) {
@@ -117,7 +128,7 @@ final class FileBatches {
         }
     }
 
-    /** As {@link Volume#offlineSiblings}. */
+    /** Lists offline files in the directory of a file, for {@link Volume#offlineSiblings}. */
     List<Long> offlineSiblings(long ino, int limit) {
         List<Long> siblings = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
@@ -130,7 +141,7 @@ final class FileBatches {
         return siblings;
     }
 
-    /** As {@link Volume#readTimes}. */
+    /** Returns when programs last read files, for {@link Volume#readTimes}. */
     Map<Long, Long> readTimes() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate((long) ReadTimes.MAX_FILES * Recalls.READ_TIME_BYTES);
@@ -139,7 +150,7 @@ final class FileBatches {
         }
     }
 
-    /** As {@link Volume#sync}. Returns false if the mount does not do that. */
+    /** Syncs the mount, for {@link Volume#sync}. Returns false if the caller has to sync in another way. */
     boolean sync() throws FsException {
         try {
             return knows(BulkOrder.SYNC) && mount.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL) == 0;
@@ -147,7 +158,7 @@ final class FileBatches {
             if (IoctlFile.UNKNOWN.contains(e.errno())) {
                 unknown.add(BulkOrder.SYNC);
             } else if (e.errno() == Errno.EIO) {
-                // A loss is reported only once.
+                // Lost writes are reported only once, so a second sync would hide this error.
                 throw e;
             }
             return false;
@@ -160,17 +171,25 @@ final class FileBatches {
                 .write(arena);
     }
 
-    /** @return false if that did not work. The calls for one file then tell why not */
+    /**
+     * Sends a batch call.
+     *
+     * @return false if it failed; the calls for single files then report why
+     */
     private boolean send(BulkOrder order, FileRequest request, MemorySegment answer, Arena arena) {
         return send(order, request.write(arena), answer) >= 0;
     }
 
-    /** False once the mount has refused the order as such. */
+    /** Whether the mount may support a kind of batch call. False once it has rejected that kind as unknown. */
     boolean knows(BulkOrder order) {
         return !unknown.contains(order);
     }
 
-    /** @return bytes of the answer; -1 if that did not work */
+    /**
+     * Sends a batch call.
+     *
+     * @return the length of the answer; -1 if the call is unsupported or failed
+     */
     int send(BulkOrder order, MemorySegment request, MemorySegment answer) {
         if (!knows(order)) {
             return -1;

@@ -13,12 +13,12 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles;
 
 /**
- * An inode of a {@link MountedVolume}. Through FUSE the kernel holds the lock of an inode while a write of it waits for
- * contents or for space. So no call here needs that lock, as lseek and setxattr would: the write and the agent would
- * wait for each other.
+ * An open inode of a {@link MountedVolume}. With FUSE, the kernel holds the inode's lock while a write waits for
+ * contents or for space. So this class avoids calls that need that lock, such as lseek and setxattr: the write and the
+ * agent would deadlock.
  */
 final class MountedFile implements VolumeFile {
-    /** Also what was allocated beyond the end of the file. */
+    /** A length that covers all blocks of a file, including those allocated beyond its end. */
     private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
     private final MountedVolume volume;
@@ -26,7 +26,12 @@ final class MountedFile implements VolumeFile {
     private final IoctlFile file;
     private final boolean executed;
 
-    /** @param executed it is open for reading only, since it is being executed; staging moves blocks then */
+    /**
+     * Wraps an open file.
+     *
+     * @param executed whether the file is open only for reading because it is being executed. Staging then moves blocks
+     *     into it.
+     */
     MountedFile(MountedVolume volume, long ino, IoctlFile file, boolean executed) {
         this.ino = ino;
         this.volume = volume;
@@ -36,8 +41,8 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public State state() throws FsException {
-        StatMore more = Attempt.to("look at the file", file::statMore);
-        FileCalls.Stat stat = Attempt.to("look at the file", () -> FileCalls.stat(file));
+        StatMore more = Attempt.to("read the attributes of the file", file::statMore);
+        FileCalls.Stat stat = Attempt.to("read the attributes of the file", () -> FileCalls.stat(file));
         return new State(
                 stat.isRegular(),
                 stat.size(),
@@ -81,10 +86,11 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void setRecord(String name, String text) throws FsException {
-        long version = Attempt.to("look at the file", file::statMore).dataVersion();
+        long version =
+                Attempt.to("read the attributes of the file", file::statMore).dataVersion();
         FileRequest.Item record = new FileRequest.Item(ino, version, NameText.encode(text));
         if (volume.setRecords(name, List.of(record)).isEmpty()) {
-            Attempt.to("record in the file where its contents are", () -> FileCalls.setXattr(file, name, text));
+            Attempt.to("set an archive attribute of the file", () -> FileCalls.setXattr(file, name, text));
         }
     }
 
@@ -132,7 +138,7 @@ final class MountedFile implements VolumeFile {
                 done += temporary.write(done, bytes.asSlice(done));
             }
             Attempt.to(
-                    "move contents back into the file",
+                    "move the staged blocks into the file",
                     () -> file.moveBlocks(temporary, 0, bytes.byteSize(), offset, version, ArchiveFiles.MOVE_STAGE));
         }
     }

@@ -38,7 +38,10 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
-/** The indexes of a {@link MountedVolume}: in batches where the mount knows them, else with calls for each inode. */
+/**
+ * The indexes of a {@link MountedVolume}. It uses batch calls if the mount supports them, and otherwise calls for each
+ * inode.
+ */
 final class MountedIndexes implements VolumeIndexes {
     private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
     private static final int ANSWER_BYTES = 1 << 20;
@@ -75,7 +78,11 @@ final class MountedIndexes implements VolumeIndexes {
         return all;
     }
 
-    /** @return how many of them the mount has answered */
+    /**
+     * Reads the facts of several inodes with one batch call.
+     *
+     * @return for how many of the inodes the mount has answered
+     */
     private int factsTogether(List<Long> inos, boolean withLinks, Failed failed, List<FileFacts> into)
             throws FsException {
         if (!batches.knows(BulkOrder.FILE_FACTS)) {
@@ -136,7 +143,7 @@ final class MountedIndexes implements VolumeIndexes {
         }
     }
 
-    /** Without opening it: to open a device node may have effects. */
+    /** Returns the attributes of an inode without opening it, because opening a device node may have side effects. */
     private FileCalls.Stat stat(long ino) throws FsException {
         try (IoctlFile path = ino == Volume.ROOT ? volume.openToRead(ino) : root.openInode(ino, OpenFlags.O_PATH)) {
             return FileCalls.stat(path);
@@ -163,7 +170,9 @@ final class MountedIndexes implements VolumeIndexes {
                 project);
     }
 
-    /** Agents poll this, and the answer to a batch takes a mebibyte. */
+    /**
+     * Reads the marks without a batch call, because agents poll this, and the answer to a batch needs a 1 MiB buffer.
+     */
     @Override
     public Map<String, String> rootMarks(String prefix) throws FsException {
         Map<String, String> marks = new TreeMap<>();
@@ -228,15 +237,18 @@ final class MountedIndexes implements VolumeIndexes {
         }
     }
 
-    /** Only the batch calls reach the marks and the project of an inode that cannot be opened. */
+    /**
+     * Returns the exception for a symbolic link or special file that cannot be counted for quotas. Such an inode cannot
+     * be opened, so only batch calls reach its marks and its project.
+     */
     private FsException cannotCount(long ino) {
         String what = "inode " + ino + ", a symbolic link or special file,";
         return batches.knows(BulkOrder.CHANGE_ATTRIBUTES)
                 ? new FsException(Errno.EAGAIN, what + " could not be counted")
                 : new FsException(
                         Errno.EOPNOTSUPP,
-                        what + " cannot be counted through a mount of the kernel module or an earlier release: run"
-                                + " 'scoutfs quota run' on a host that mounts the volume with this release");
+                        what + " cannot be counted through a mount of the kernel module or an older daemon: run"
+                                + " 'scoutfs quota run' on a host that mounts the volume with this version of ScoutFS");
     }
 
     @Override
@@ -257,7 +269,10 @@ final class MountedIndexes implements VolumeIndexes {
         }
     }
 
-    /** Earlier releases and the kernel module have a debug file for this (spec/interfaces/control-files.md). */
+    /**
+     * Drops the mount's cache of index items through the debug file that older daemons and the kernel module have
+     * (spec/interfaces/control-files.md).
+     */
     private void dropCache() {
         for (Path mounts : List.of(MountFacts.RUN_DEBUG, Path.of("/sys/kernel/debug/scoutfs"))) {
             try {
@@ -265,7 +280,7 @@ final class MountedIndexes implements VolumeIndexes {
                 Files.writeString(file, "1", StandardOpenOption.WRITE);
                 return;
             } catch (IOException e) {
-                // without it the cache ends after ten seconds
+                // Without the debug file, the cache expires after ten seconds.
             }
         }
     }

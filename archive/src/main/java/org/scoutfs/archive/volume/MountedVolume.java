@@ -24,7 +24,7 @@ import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 
-/** A volume through a mount of this machine, by ioctls alone; so also one of the kernel module. */
+/** Accesses a volume through a mount on this host. It uses only ioctls, so it also works with the kernel module. */
 public final class MountedVolume implements Volume {
     private static final int BLOCK = 4096;
     private static final int GROUP = 1024;
@@ -32,7 +32,7 @@ public final class MountedVolume implements Volume {
     private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
 
     /**
-     * The number whose handle is that of the root there
+     * The inode number that opens the root directory by handle through FUSE
      * (spec/interfaces/file-handles-and-statfs.md#file-handles-through-fuse).
      */
     private static final long ROOT_THROUGH_FUSE = 1L << 32;
@@ -42,10 +42,17 @@ public final class MountedVolume implements Volume {
     private final StatfsMore ids;
     private final FileBatches batches;
 
-    /** The format does not change while the volume is mounted, and to ask for it takes the lock of the root. */
+    /**
+     * Whether the volume is known to have indexes. This is cached, because the format cannot change while it is
+     * mounted, and asking takes the lock of the root.
+     */
     private volatile boolean hasIndexes;
 
-    /** @throws FsException ENOTTY if no volume is mounted there */
+    /**
+     * Opens the volume that is mounted at a path.
+     *
+     * @throws FsException ENOTTY if no volume is mounted there
+     */
     public MountedVolume(String path) throws FsException {
         this.path = path;
         this.root = IoctlFile.open(path, OpenFlags.O_RDONLY);
@@ -127,12 +134,16 @@ public final class MountedVolume implements Volume {
             if (e.errno() != Errno.ETXTBSY && e.errno() != Errno.EAGAIN) {
                 throw e;
             }
-            // It is being executed, or a client has a delegation or lease of it. Blocks can still be moved into it.
+            // The file is being executed, or a client has a delegation or lease on it. Blocks can still be moved into
+            // it.
             return new MountedFile(this, ino, openToRead(ino), true);
         }
     }
 
-    /** A number from an earlier history may be that of a FIFO now. And what an agent reads is no use of the file. */
+    /**
+     * Opens an inode by number. It uses O_NONBLOCK because a number from an earlier history may be a FIFO now, and
+     * O_NOATIME because the agent's reads are not a use of the file.
+     */
     private IoctlFile openInode(long ino, int flags) throws FsException {
         try {
             return root.openInode(ino, flags | OpenFlags.O_NONBLOCK | OpenFlags.O_NOATIME);
@@ -163,7 +174,7 @@ public final class MountedVolume implements Volume {
             if (e.errno() != Errno.EINVAL) {
                 throw e;
             }
-            // a mount that has no such reads, or no regular file
+            // The mount does not support O_DIRECT, or this is not a regular file.
             return openToRead(ino);
         }
     }
@@ -183,7 +194,7 @@ public final class MountedVolume implements Volume {
         return batches.release(files);
     }
 
-    /** A file without a name, for what is to be moved into another one. */
+    /** Creates a file without a name, for blocks that are to be moved into another file. */
     IoctlFile temporary() throws FsException {
         return IoctlFile.temporary(path, 0600);
     }
@@ -218,7 +229,7 @@ public final class MountedVolume implements Volume {
             return root.dataWaitErr(ino, 0, offset, count, ops, -errno.number());
         } catch (FsException e) {
             if (e.errno() == Errno.ESTALE) {
-                // this mount does not have the inode in use: nobody waits
+                // This mount is not using the inode, so no program waits for it.
                 return 0;
             }
             throw e;
@@ -288,7 +299,10 @@ public final class MountedVolume implements Volume {
         return new MountedMailbox(root);
     }
 
-    /** For an fsync the kernel locks the directory, which a rename may hold until this agent has made room. */
+    /**
+     * Syncs with a batch call if possible. For an fsync the kernel locks the directory, which a rename may hold until
+     * this agent has made room.
+     */
     @Override
     public void sync() throws FsException {
         if (!batches.sync()) {

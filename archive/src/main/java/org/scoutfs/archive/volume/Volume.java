@@ -19,17 +19,22 @@ import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * What the agent needs of a mounted volume: files by inode number, never by path, so that renames do not matter. All
- * threads. Numbers are unsigned. Failures carry the errno of the call.
+ * The agent's access to a mounted volume. Files are addressed by inode number, never by path, so renames do not matter.
+ * Numbers are unsigned, and failures carry the errno of the call. Thread-safe.
  */
 public interface Volume extends AutoCloseable {
-    /** @param totalBytes of the data device; {@code freeBytes} of them as of the last commit */
+    /**
+     * The space on the data device.
+     *
+     * @param totalBytes the size of the data device
+     * @param freeBytes the free space as of the last commit
+     */
     record Space(long totalBytes, long freeBytes) {
         public int usedPercent() {
             return totalBytes == 0 ? 0 : (int) (100 - 100.0 * freeBytes / totalBytes);
         }
 
-        /** What staging leaves to writers: a twentieth of the device, and at most 4 GiB. */
+        /** Returns the free space that staging leaves to writers: a twentieth of the device, and at most 4 GiB. */
         public long reserveBytes() {
             return Math.min(totalBytes / 20, 4L << 30);
         }
@@ -40,14 +45,17 @@ public interface Volume extends AutoCloseable {
 
     long fsid();
 
-    /** The greatest seq up to which {@link #changed} lists everything: no mount has an earlier transaction open. */
+    /**
+     * Returns the highest seq up to which {@link #changed} lists everything, because no mount has an earlier
+     * transaction open.
+     */
     long stableSeq() throws FsException;
 
-    /** The seq of an inode's last change of any kind. */
+    /** Returns the seq of an inode's last change of any kind. */
     long changeSeq(long ino) throws FsException;
 
     /**
-     * The regular file that has a name in a directory now.
+     * Returns the inode number of the regular file that has this name in a directory now.
      *
      * @throws FsException ENOENT if there is none
      */
@@ -58,64 +66,88 @@ public interface Volume extends AutoCloseable {
         return e.errno() == Errno.ESTALE || e.errno() == Errno.ENOENT;
     }
 
-    /** Names this mount in messages and files, {@code f.FFFFFF.r.RRRRRR}. */
+    /** Returns the short name of this mount for messages and file names, {@code f.FFFFFF.r.RRRRRR}. */
     String ident();
 
-    /** For {@link ChangeIndex}: files by their last change of contents, from a place on, up to {@link #stableSeq}. */
+    /**
+     * Lists files in the order of their last change of contents, from {@code first} up to {@link #stableSeq}.
+     * {@link ChangeIndex} uses it.
+     */
     List<SeqEntry> changed(SeqEntry first, int limit) throws FsException;
 
-    /** @throws FsException ESTALE if the inode has no name any more */
+    /**
+     * Opens an inode by its number.
+     *
+     * @throws FsException ESTALE if the inode has no name any more
+     */
     VolumeFile open(long ino, Access access) throws FsException;
 
     /**
-     * Files that are small and online, read many at a time. Those that are left out are for {@link #open}.
+     * Reads those of the files that are small and online, many at a time. The caller uses {@link #open} for the others.
      *
-     * @param record name of the attribute that comes with each
+     * @param record the name of the attribute to read with each file
      */
     default List<SmallFile> small(List<Long> inos, String record) throws FsException {
         return List.of();
     }
 
     /**
-     * Gives many files at a time their records, if they still have the versions that are named.
+     * Sets the records of many files at once, on each file that still has the given data version.
      *
-     * @return those that have them now; the others are for {@link #open}
+     * @return the files whose record was set; the caller uses {@link #open} for the others
      */
     default Set<Long> setRecords(String name, List<FileRequest.Item> records) throws FsException {
         return Set.of();
     }
 
     /**
-     * Releases many files at a time, if they still have the versions that are named. None may be executable.
+     * Releases many files at once, each only if it still has the given data version. None of them may be executable.
      *
-     * @return those that are released; the others are for {@link #open}
+     * @return the files that were released; the caller uses {@link #open} for the others
      */
     default Set<Long> releaseFiles(List<FileRequest.Item> files) throws FsException {
         return Set.of();
     }
 
-    /** Who waits on this mount for contents, strictly after a place, in order. */
+    /**
+     * Lists the waits for offline contents on this mount, in order, starting strictly after the given inode and block.
+     */
     List<Waiting> waiting(long afterIno, long afterBlock, int limit) throws FsException;
 
-    /** Ends the waits of this mount for a range of a file with EIO. @return how many */
+    /**
+     * Fails the calls on this mount that wait for a range of a file, with EIO.
+     *
+     * @return the number of calls that were failed
+     */
     int failWaiting(long ino, long offset, long count) throws FsException;
 
-    /** As {@link #failWaiting}, for all of a file and with ENODATA: the contents exist, but are not recalled. */
+    /**
+     * Fails the calls that wait for any part of a file, like {@link #failWaiting} but with ENODATA: the contents exist,
+     * but are not recalled.
+     */
     default int refuseWaiting(long ino) throws FsException {
         return failWaiting(ino, 0, Long.MAX_VALUE & -VolumeFile.BLOCK);
     }
 
-    /** Ends the waits of this mount's writes for the offline contents of a file with ENOSPC, and returns how many. */
+    /**
+     * Fails the writes on this mount that wait for the offline contents of a file, with ENOSPC. Returns their number.
+     */
     default int failWaitingWrites(long ino) throws FsException {
         return 0;
     }
 
-    /** Returns when programs on this mount have last read files: Unix times by inode number, of the latest files. */
+    /**
+     * Returns when programs on this mount last read files, as Unix times by inode number. Only the most recently read
+     * files are included.
+     */
     default Map<Long, Long> readTimes() throws FsException {
         return Map.of();
     }
 
-    /** Who waits on this mount for some files. If the mount does not say, each file's owner stands for the programs. */
+    /**
+     * Returns the programs on this mount that wait for these files. If the mount cannot report them, each file's owner
+     * is returned instead.
+     */
     default List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
         List<WaitingProgram> owners = new ArrayList<>();
         for (long ino : inos) {
@@ -131,9 +163,10 @@ public interface Volume extends AutoCloseable {
     }
 
     /**
-     * Stages those of some files that are still wholly offline at the version of the contents.
+     * Stages many small files at once, each only if it is still completely offline and has the data version of the
+     * given contents.
      *
-     * @return the files that this has brought online; the others are for {@link #open}, which says what is wrong
+     * @return the files that were staged; the caller uses {@link #open} for the others, which reports what is wrong
      */
     default Set<Long> stageSmall(List<StagedFile> files) throws FsException {
         Set<Long> done = new HashSet<>();
@@ -141,7 +174,7 @@ public interface Volume extends AutoCloseable {
             try (VolumeFile file = open(staged.ino(), Access.WRITE)) {
                 VolumeFile.State state = file.state();
                 if (state.regular() && staged.fits(state.version(), state.size(), state.online(), state.offline())) {
-                    // ioctls take native memory
+                    // Ioctls need native memory, so copy the contents.
                     try (Arena arena = Arena.ofConfined()) {
                         file.stage(
                                 staged.version(),
@@ -161,45 +194,60 @@ public interface Volume extends AutoCloseable {
         return done;
     }
 
-    /** As {@link org.scoutfs.bulk.Recalls#offlineSiblings}; none if the mount does not say. */
+    /**
+     * Returns offline files in the directory of a file, as {@link org.scoutfs.bulk.Recalls#offlineSiblings} does; none
+     * if the mount does not support that.
+     */
     default List<Long> offlineSiblings(long ino, int limit) throws FsException {
         return List.of();
     }
 
-    /** The existing inodes of the group of 1024 that an inode is in, also those without a name, ascending. */
+    /**
+     * Returns the existing inodes in the same group of 1024 as an inode, in ascending order, including those without a
+     * name.
+     */
     long[] group(long ino) throws FsException;
 
     Space space() throws FsException;
 
-    /** A path from the root, or {@code inode N} if there is none. It is for messages, and has no control characters. */
+    /**
+     * Returns a file's path from the root for messages, or {@code inode N} if it has none. Control characters are
+     * escaped.
+     */
     String name(long ino);
 
-    /** Spells the control characters of a path out, and leaves all its other bytes as they are. */
+    /** Escapes the control characters of a path as {@code \xNN}, and leaves all other bytes unchanged. */
     static String oneLine(String path) {
         return path.codePoints()
                 .mapToObj(c -> Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
                 .collect(Collectors.joining());
     }
 
-    /** Everything that was done through this mount is durable on return. */
+    /** Makes everything that was done through this mount durable. */
     void sync() throws FsException;
 
-    /** What changes in it, for the catalog; null if that cannot be had. */
+    /** Opens a reader of the volume's changes, for the catalog. Returns null if this kind of volume has none. */
     default @Nullable CommittedChanges changes() throws FsException, IOException, InterruptedException {
         return null;
     }
 
-    /** Null on a volume of format version 1, which has no rules, pins or requests of users. */
+    /**
+     * Returns the volume's indexes, or null on a volume of format version 1, which has no rules, pins or requests of
+     * users.
+     */
     default @Nullable VolumeIndexes indexes() throws FsException {
         return null;
     }
 
-    /** Null where no user can ask: in a volume that this process has mounted. */
+    /**
+     * Returns the mailbox for users' questions, or null for a volume that this process has mounted itself, where no
+     * user can ask.
+     */
     default @Nullable AgentMailbox mailbox() {
         return null;
     }
 
-    /** Whether an inode can be opened: it has a name. */
+    /** Whether an inode can be opened, which requires that it still has a name. */
     default boolean isOpenable(long ino) {
         try (VolumeFile _ = open(ino, Access.READ)) {
             return true;
@@ -217,9 +265,9 @@ public interface Volume extends AutoCloseable {
     /** How a file is opened. */
     enum Access {
         READ,
-        /** To read past the cache of the kernel; whole blocks, also where the file ends. */
+        /** For reads that bypass the kernel's cache. They must be of whole blocks, even at the end of the file. */
         READ_DEVICE,
-        /** Also to release and to stage. */
+        /** For reading, releasing and staging. */
         WRITE
     }
 }

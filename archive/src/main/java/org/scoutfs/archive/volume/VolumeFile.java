@@ -9,16 +9,16 @@ import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 
-/** An open inode. One thread. */
+/** An open inode of a volume. Not thread-safe. */
 public interface VolumeFile extends AutoCloseable {
     int BLOCK = 4096;
 
     /**
-     * What a file is at one moment. The version is read first: if a later one is the same, the size was that of this
-     * version.
+     * The attributes of a file at one moment. The data version is read first: if a later read finds the same version,
+     * the size belongs to that version.
      *
-     * @param online blocks of 4 KiB on the data device
-     * @param offline blocks of 4 KiB that were released
+     * @param online the number of 4 KiB blocks on the data device
+     * @param offline the number of 4 KiB blocks that were released
      */
     record State(boolean regular, long size, long version, long online, long offline, Timespec mtime, Timespec ctime) {
         /** Returns the state of a file that was read whole. */
@@ -40,7 +40,7 @@ public interface VolumeFile extends AutoCloseable {
         }
     }
 
-    /** Who may use a file. */
+    /** The owner, group and mode of a file, which decide who may use it. */
     record Owner(int uid, int gid, int mode) {}
 
     State state() throws FsException;
@@ -48,7 +48,8 @@ public interface VolumeFile extends AutoCloseable {
     Owner owner() throws FsException;
 
     /**
-     * Reads at least so many bytes into the beginning of a buffer, which has room for them in whole blocks.
+     * Reads at least {@code bytes} bytes into the beginning of a buffer. The buffer needs room for that size rounded up
+     * to whole blocks.
      *
      * @return false if the file has become shorter
      */
@@ -64,49 +65,63 @@ public interface VolumeFile extends AutoCloseable {
         return true;
     }
 
-    /** Rounds up to whole blocks, as reads past the cache want them. */
+    /** Rounds a size up to whole blocks, as reads that bypass the cache require. */
     static long wholeBlocks(long bytes) {
         return Math.min(bytes, Long.MAX_VALUE & -BLOCK) + BLOCK - 1 & -BLOCK;
     }
 
-    /** Some bytes, 0 at the end of the file; waits for offline ones. */
+    /**
+     * Reads bytes from an offset on, and returns their number; 0 at the end of the file. Waits for offline bytes to be
+     * staged.
+     */
     int read(long offset, MemorySegment to) throws FsException;
 
-    /** Where contents begin, offline or not, at or after an offset; -1 if there are none. */
+    /**
+     * Returns the first offset at or after {@code offset} that has contents, online or offline; -1 if there is none.
+     */
     long nextData(long offset) throws FsException;
 
     /**
-     * The offline parts of a range of whole blocks, or one that ends with the file, ascending. Does not wait for an
-     * operation that waits for these parts.
+     * Returns the offline ranges within a range, in ascending order. The range consists of whole blocks, or ends with
+     * the file. The call is not blocked by an operation that waits for these contents.
      */
     List<Range> offline(long from, long to) throws FsException;
 
-    /** As {@link #offline}, the parts that have blocks on the data device. */
+    /** Returns the ranges that have blocks on the data device, within a range as for {@link #offline}. */
     List<Range> online(long from, long to) throws FsException;
 
-    /** Bytes from {@code from} up to {@code to}, which is not in it. */
+    /** A range of bytes: {@code from} is included, {@code to} is not. */
     public record Range(long from, long to) {}
 
-    /** The text of an attribute of the agent; null if there is none. */
+    /** Returns the text of one of the agent's attributes, or null if the file does not have it. */
     @Nullable
     String record(String name) throws FsException;
 
-    /** Changes neither contents, version nor the time of modification. */
+    /** Sets one of the agent's attributes. Does not change the contents, the data version or the modification time. */
     void setRecord(String name, String text) throws FsException;
 
-    /** Frees all blocks, also beyond the end. @throws FsException ESTALE if the file is not at this version */
+    /**
+     * Releases all blocks of the file, including those beyond its end.
+     *
+     * @throws FsException ESTALE if the file does not have this data version
+     */
     void release(long version) throws FsException;
 
-    /** As the other, for whole blocks of a range only. */
+    /** Releases only a range of whole blocks, like {@link #release(long)}. */
     void release(long version, Range blocks) throws FsException;
 
-    /** Stages bytes, invisibly. @throws FsException ESTALE if the file is not at this version */
+    /**
+     * Stages bytes at an offset. To programs, this is not a change of the file.
+     *
+     * @throws FsException ESTALE if the file does not have this data version
+     */
     void stage(long version, long offset, MemorySegment bytes) throws FsException;
 
     /**
-     * Makes holes of offline blocks, which is what they held; whole blocks.
+     * Turns a range of whole offline blocks, whose archived contents are zeros, into a hole.
      *
-     * @throws FsException ESTALE if the file is not at this version; anything else if it cannot be done with this file
+     * @throws FsException ESTALE if the file does not have this data version; any other errno if this file does not
+     *     allow it
      */
     void punch(long version, long offset, long bytes) throws FsException;
 

@@ -14,27 +14,29 @@ import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
  * What a volume of format version 2 offers beyond {@link Volume}: {@linkplain org.scoutfs.format.Marks marks}, and the
- * indexes and totals that they are in. These have what was committed up to ten seconds ago, so an entry is a candidate
- * until the {@link FileFacts} confirm it. All threads.
+ * indexes and totals built from them. Indexes and totals may be ten seconds behind the last commit, so an entry is only
+ * a candidate until the {@link FileFacts} confirm it. Thread-safe.
  */
 public interface VolumeIndexes {
-    /** An inode in an index. */
+    /** An entry of an index: an inode and the mark that it has. */
     record Marked(IndexMark mark, long ino) {
-        /** Before all entries whose first number is at least this one. */
+        /** Returns the position before all entries of this kind whose first number is at least {@code high}. */
         public static Marked first(IndexMark.Kind kind, long high) {
             return new Marked(new IndexMark(kind, high, 0), 0);
         }
 
-        /** The place that follows. No inode has the last number. */
+        /**
+         * Returns the position directly after this entry. It cannot overflow, because no inode has the highest number.
+         */
         public Marked next() {
             return new Marked(mark, ino + 1);
         }
     }
 
-    /** Gets the inodes that are damaged, or for which the volume refuses a change. */
+    /** Receives the inodes that are damaged, or for which the volume refuses a change. */
     @FunctionalInterface
     interface Failed {
-        /** For callers that give up at the first one. */
+        /** Throws the failure, for callers that give up at the first one. */
         Failed THROW = (_, why) -> {
             throw why;
         };
@@ -42,13 +44,19 @@ public interface VolumeIndexes {
         void at(long ino, FsException why) throws FsException;
     }
 
-    /** As {@link Volume#changed}, of all inodes by their last change of any kind. A new mark is one, too. */
+    /**
+     * Lists inodes like {@link Volume#changed}, but all inodes, by their last change of any kind. Setting a mark is a
+     * change too.
+     */
     List<SeqEntry> changedInodes(SeqEntry first, int limit) throws FsException;
 
-    /** In the order of the list. Inodes without a name are left out. */
+    /** Returns the facts of these inodes, in the order of the list. Inodes without a name are left out. */
     List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException;
 
-    /** Returns the marks of the root directory whose names begin in some way. They are never out of date. */
+    /**
+     * Returns the marks of the root directory whose names begin with a prefix. Unlike the indexes, they are never out
+     * of date.
+     */
     default Map<String, String> rootMarks(String prefix) throws FsException {
         Map<String, String> marks = new TreeMap<>();
         facts(List.of(Volume.ROOT), false, Failed.THROW).forEach(root -> marks.putAll(root.attributes()));
@@ -56,12 +64,12 @@ public interface VolumeIndexes {
         return marks;
     }
 
-    /** Makes changes in their order; not durable by itself. Inodes without a name are left out. */
+    /** Applies changes of attributes in order, without making them durable. Inodes without a name are skipped. */
     void change(List<AttributeChange> changes, Failed failed) throws FsException;
 
     List<XattrIndexEntry> index(XattrIndexEntry first, XattrIndexEntry last, int limit) throws FsException;
 
-    /** Entries of one index, from a place on. */
+    /** Returns up to {@code limit} entries of one index, starting at {@code first}. */
     default List<Marked> marked(Marked first, int limit) throws FsException {
         IndexMark.Kind kind = first.mark.kind();
         return index(
@@ -73,15 +81,15 @@ public interface VolumeIndexes {
                 .toList();
     }
 
-    /** Totals whose name is at or after (a, b, c). */
+    /** Returns up to {@code limit} totals whose names are at or after (a, b, c). */
     List<XattrTotal> totals(long a, long b, long c, int limit) throws FsException;
 
     /**
-     * Commits; indexes and totals then have that. An older mount whose debug files are out of reach shows it ten
-     * seconds later.
+     * Commits, and brings the indexes and totals up to date. With an older daemon whose debug files cannot be reached,
+     * they are up to date only ten seconds later.
      */
     void refresh() throws FsException;
 
-    /** The next entries of a directory from an offset on, 0 at first; none at its end. */
+    /** Returns the next entries of a directory from an offset on; none at its end. The first call passes offset 0. */
     List<FileCalls.Entry> entries(long directory, long offset) throws FsException;
 }

@@ -7,9 +7,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a member is, among all cartridges: {@code BARCODE/LABELLING-FILE@OFFSET} as text.
+ * The address of a member of a tar file, unique among all cartridges. Its text form is
+ * {@code BARCODE/LABELLING-FILE@OFFSET}.
  *
- * @param offset as {@link Member#offset}
+ * @param offset see {@link Member#offset}
  */
 public record Address(String barcode, long labelling, int fileNumber, long offset) implements Comparable<Address> {
     private static final Pattern TEXT = Pattern.compile("(.+)/([0-9a-f]{16})-(\\d{1,9})@(\\d{1,18})");
@@ -19,11 +20,11 @@ public record Address(String barcode, long labelling, int fileNumber, long offse
             .thenComparingInt(Address::fileNumber)
             .thenComparingLong(Address::offset);
 
-    public static Address of(Label label, TarLocation archive, long offset) {
-        return new Address(label.barcode(), archive.labelling(), archive.fileNumber(), offset);
+    public static Address of(Label label, TarLocation tarFile, long offset) {
+        return new Address(label.barcode(), tarFile.labelling(), tarFile.fileNumber(), offset);
     }
 
-    /** Null if it is none. */
+    /** Parses the text form. Returns null if the text is not an address. */
     public static @Nullable Address parse(String text) {
         Matcher m = TEXT.matcher(text);
         return m.matches()
@@ -35,12 +36,12 @@ public record Address(String barcode, long labelling, int fileNumber, long offse
                 : null;
     }
 
-    /** The same for all members of an archive. */
+    /** Returns the name of the tar file: the text form without the offset. */
     public String archive() {
         return barcode + "/" + Line.ofId(labelling) + "-" + fileNumber;
     }
 
-    /** On one cartridge, the order in which members were written. */
+    /** Compares addresses. On one cartridge, they sort in the order in which the members were written. */
     @Override
     public int compareTo(Address other) {
         return ORDER.compare(this, other);

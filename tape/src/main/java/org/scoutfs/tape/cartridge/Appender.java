@@ -10,32 +10,43 @@ import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.BlockRing.Filemark;
 
 /**
- * Appends files to a cartridge, cut into archives and batches by its {@link Limits}. One thread.
+ * Appends files to a cartridge, grouped into tar files and batches according to its {@link Limits}. Not thread-safe.
  *
- * <p>A member counts as written only once its archive was reported as confirmed. After an exception, close this and add
- * again what was not confirmed, to a new appender.
+ * <p>A member counts as written only when its tar file has been reported as confirmed. After an exception, close this
+ * appender and add the unconfirmed files to a new one.
  */
 public final class Appender implements AutoCloseable {
     /** How {@link #add} ended. */
     public enum Added {
-        /** All of the file is on its way. */
+        /** The whole file was added, and waits for its confirmation. */
         ALL,
-        /** See {@link Transfer#failure}. What was begun of its last piece is void. Other files can follow. */
+        /**
+         * The source file could not be read; see {@link Transfer#failure}. The piece that was begun is void. More files
+         * can be added.
+         */
         SOURCE_FAILED,
-        /** All so far is confirmed. Add the same transfer to an appender of the next cartridge. */
+        /**
+         * The cartridge is full, and everything so far is confirmed. Add the same transfer to an appender of the next
+         * cartridge.
+         */
         CARTRIDGE_FULL,
-        /** As asked for. All so far is confirmed; add the same transfer again. */
+        /**
+         * The caller asked for a pause, and everything so far is confirmed. Add the same transfer again to continue.
+         */
         PAUSED
     }
 
     private enum State {
         READY,
-        /** Within a call, or after one that has thrown. */
+        /** A call is in progress, or has thrown an exception. */
         UNFINISHED,
         CLOSED
     }
 
-    /** Bounds the memory for members that wait for their confirmation: some 200,000 small files. */
+    /**
+     * The estimated size of the indexes at which a batch ends. It limits the memory for unconfirmed members to about
+     * 200,000 small files.
+     */
     private static final long BATCH_INDEX_BYTES = 128 << 20;
 
     private final Host host;
@@ -48,13 +59,16 @@ public final class Appender implements AutoCloseable {
     private long batchBytes;
     private long batchIndexBytes;
 
-    /** The room that the cartridge had when the batch began. */
+    /** The free space that the cartridge had when the batch began. */
     private long roomBytes;
 
     private int nextFileNumber;
     private State state = State.READY;
 
-    /** Ends only when it is known which kind of filemark it gets; so there is one whenever a batch is begun. */
+    /**
+     * The tar file that is being written. It is finished only when its kind of filemark is known, so it is not null
+     * during a batch.
+     */
     private @Nullable TarFileWriter archive;
 
     Appender(
@@ -75,15 +89,20 @@ public final class Appender implements AutoCloseable {
     }
 
     /**
-     * Streams what is left of a file. Its source is not needed after the return, unless the cartridge is full.
+     * Writes the remainder of a file. The source is not needed after the call, unless the cartridge is full.
      *
-     * @throws IOException from the drive, never from the source; also at the physical end
+     * @throws IOException for failures of the drive, including the physical end of the tape; never for failures of the
+     *     source
      */
     public Added add(Transfer transfer) throws IOException {
         return add(transfer, () -> false);
     }
 
-    /** @param pause asked before each piece */
+    /**
+     * Writes the remainder of a file, and can pause between pieces.
+     *
+     * @param pause is called before each piece, and returns true to pause
+     */
     public Added add(Transfer transfer, BooleanSupplier pause) throws IOException {
         if (!transfer.waiting || (transfer.nextPiece > 0 && transfer.partBytes != limits.partBytes())) {
             throw new IllegalArgumentException("the transfer of " + transfer.file.path()
@@ -98,19 +117,25 @@ public final class Appender implements AutoCloseable {
         return added;
     }
 
-    /** Ends the batch: on return all that was added is on the tape, and was reported. Stops the tape for seconds. */
+    /**
+     * Ends the batch. On return, everything that was added is on the tape and has been reported. This stops the tape
+     * for some seconds.
+     */
     public void confirm() throws IOException {
         begin();
         endBatch();
         state = State.READY;
     }
 
-    /** Whether the drive has given the early warning. No further piece is begun then. */
+    /** Returns whether the drive has given the early warning of the end of the tape. No further piece is begun then. */
     public boolean isFull() {
         return ring.isWarned();
     }
 
-    /** Confirms nothing. Of an unfinished batch, sound archives and a torn one may stay on the cartridge. */
+    /**
+     * Closes the appender without confirming anything. An unfinished batch may leave sound tar files and a torn one on
+     * the cartridge.
+     */
     @Override
     public void close() {
         if (state != State.CLOSED) {
@@ -126,7 +151,7 @@ public final class Appender implements AutoCloseable {
     private void begin() {
         if (state != State.READY) {
             throw new IllegalStateException("the appender of cartridge " + label.barcode()
-                    + " is closed, has failed or is within another call; append anew");
+                    + " is closed, has failed or is within another call; create a new appender");
         }
         state = State.UNFINISHED;
     }
@@ -155,7 +180,7 @@ public final class Appender implements AutoCloseable {
                 roomBytes = ring.remainingBytes();
             } else if (piece.storedBytes() >= limits.partBytes()
                     && batchBytes + ring.offset() + piece.storedBytes() > roomBytes) {
-                // If the tape ends within this piece, the others must not be lost with it.
+                // Confirms the earlier pieces first, so that they are not lost if the tape ends within this one.
                 endBatch();
                 continue;
             }

@@ -16,11 +16,12 @@ import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.tape.device.Drive;
 
 /**
- * Blocks that go round three threads: the caller fills them, one thread hashes, and one writes. After the first
- * failure, or {@link #close}, blocks still go round, but nothing more is done with them.
+ * A ring of block buffers that pass through three threads: the caller fills them, one thread hashes them, and one
+ * writes them to tape. After the first failure or {@link #close}, blocks still circulate, but are neither hashed nor
+ * written.
  */
 final class BlockRing implements AutoCloseable {
-    /** What follows a block. */
+    /** The kind of filemark that is written after a block. */
     enum Filemark {
         NONE,
         IMMEDIATE,
@@ -45,7 +46,7 @@ final class BlockRing implements AutoCloseable {
         void run(Block block) throws IOException;
     }
 
-    /** Marks that pass the threads behind the blocks. */
+    /** Sentinels that pass through the threads after the real blocks. */
     private final Block allHashed = new Block(MemorySegment.NULL);
 
     private final Block allWritten = new Block(MemorySegment.NULL);
@@ -65,17 +66,22 @@ final class BlockRing implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean warned;
 
-    /** Of the thread that hashes, and of the caller while that has nothing to do. */
+    /**
+     * The checksum of the current tape file. The hashing thread uses it, and the caller does while that thread is idle.
+     */
     private final CRC32C crc = new CRC32C();
 
-    /** Of the thread that writes. Blocks and filemarks. */
+    /** The number of blocks and filemarks that were written. Only the writing thread uses it. */
     private long objectsWritten;
 
     private @Nullable Block current;
     private long objectsQueued;
     private long offset;
 
-    /** @param startPosition where the tape stands, or {@link TarLocation#UNKNOWN} if the drive does not count */
+    /**
+     * @param startPosition the current tape position, or {@link TarLocation#UNKNOWN} if the drive does not report
+     *     usable positions
+     */
     BlockRing(HostThreads host, Drive drive, Label label, int blocks, long startPosition) {
         this.drive = drive;
         this.label = label;
@@ -91,29 +97,33 @@ final class BlockRing implements AutoCloseable {
                 host.platform("tape-write " + label.barcode(), this::writeAll));
     }
 
-    /** Whether the drive has given the early warning. */
+    /** Returns whether the drive has given the early warning of the end of the tape. */
     boolean isWarned() {
         return warned;
     }
 
     /**
-     * The drive's estimate of the bytes up to the early warning, if it has one. Only while nothing waits to be written.
+     * Returns the drive's estimate of the bytes left until the early warning, or {@code Long.MAX_VALUE} if it has none.
+     * Call it only while nothing waits to be written.
      */
     long remainingBytes() throws IOException {
         return drive.capacity().map(Drive.Capacity::remainingBytes).orElse(Long.MAX_VALUE);
     }
 
-    /** Bytes of this tape file so far. */
+    /** Returns the number of bytes in the current tape file so far. */
     long offset() {
         return offset;
     }
 
-    /** Between tape files: where the next one will begin. */
+    /** Returns the tape position at which the next tape file will begin. Call it only between tape files. */
     long nextPosition() {
         return startPosition == TarLocation.UNKNOWN ? TarLocation.UNKNOWN : startPosition + objectsQueued;
     }
 
-    /** The next 1 to {@code maxBytes} bytes of the tape file, which the caller fills before its next call of this. */
+    /**
+     * Returns a buffer for the next 1 to {@code maxBytes} bytes of the tape file. The caller must fill it before
+     * calling this method again.
+     */
     MemorySegment next(long maxBytes) throws IOException {
         Block block = current;
         if (block == null || block.filled == label.blockBytes()) {
@@ -142,19 +152,25 @@ final class BlockRing implements AutoCloseable {
         }
     }
 
-    /** Runs a task behind all earlier ones, while what {@link #next} gave last is still valid. */
+    /**
+     * Schedules a hashing task. It runs after all earlier tasks, while the buffer that {@link #next} returned last is
+     * still valid.
+     */
     void hashLater(Runnable task) {
         current().hashing.add(task);
     }
 
-    /** Waits for all tasks, and gives the CRC32C of this tape file so far. */
+    /** Waits for all hashing tasks, and returns the CRC32C of the current tape file so far. */
     long finishHashing() throws IOException {
         await(allHashed);
         hash(current());
         return crc.getValue();
     }
 
-    /** Fills the last block with zeros. With a synchronous filemark, all is on the tape on return. */
+    /**
+     * Ends the tape file, and pads its last block with zeros. With a synchronous filemark, everything is on the tape on
+     * return.
+     */
     void endFile(Filemark filemark) throws IOException {
         Block last = current();
         last.bytes.asSlice(last.filled).fill((byte) 0);
@@ -228,7 +244,7 @@ final class BlockRing implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // marks
+    @SuppressWarnings("ReferenceEquality") // sentinels
     private void hashAll() {
         Block block;
         do {
@@ -242,7 +258,7 @@ final class BlockRing implements AutoCloseable {
         } while (block != stop);
     }
 
-    @SuppressWarnings("ReferenceEquality") // marks
+    @SuppressWarnings("ReferenceEquality") // sentinels
     private void writeAll() {
         for (Block block = take(toWrite); block != stop; block = take(toWrite)) {
             if (block == allWritten) {
@@ -259,7 +275,7 @@ final class BlockRing implements AutoCloseable {
             try {
                 return queue.take();
             } catch (InterruptedException ignored) {
-                // Only the mark ends these threads: the caller may be waiting for them.
+                // Only the stop sentinel ends these threads, because the caller may be waiting for them.
             }
         }
     }
@@ -308,7 +324,10 @@ final class BlockRing implements AutoCloseable {
         }
     }
 
-    /** Another program may have moved the tape, or have received the drive's only report of a reset. */
+    /**
+     * Throws if the tape is not at the expected position. Another program may have moved it, or may have received the
+     * drive's only report of a reset.
+     */
     private void checkPosition() throws IOException {
         if (startPosition == TarLocation.UNKNOWN) {
             return;
@@ -317,7 +336,7 @@ final class BlockRing implements AutoCloseable {
         if (position != startPosition + objectsWritten) {
             throw new IOException("cartridge " + label.barcode() + " in " + drive.name() + " stands at block "
                     + position + " instead of " + (startPosition + objectsWritten)
-                    + "; stop what else uses the drive, and verify the cartridge");
+                    + "; stop any other program that uses the drive, and verify the cartridge");
         }
     }
 }

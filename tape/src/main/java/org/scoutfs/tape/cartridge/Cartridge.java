@@ -10,8 +10,8 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.TapeException;
 
 /**
- * A labelled cartridge in a drive. Nothing else may move that tape while this is in use. A failure of the drive ends
- * the call that met it; the next call finds its way anew.
+ * A labelled cartridge in a drive. Nothing else may move the tape while this object is in use. A drive failure ends the
+ * current call; the next call finds its tape position again.
  */
 public final class Cartridge {
     /** Receives verified bytes of a file, in order. Holes are left out. */
@@ -34,26 +34,27 @@ public final class Cartridge {
     }
 
     /**
-     * Reads the label of the cartridge in a drive. The caller compares barcode and labelling with its records.
+     * Opens the cartridge in a drive by reading its label. The caller must compare barcode and labelling with its
+     * records.
      *
-     * @throws RefusedException unless the label is that of this store
+     * @throws RefusedException unless the label belongs to the given store
      */
     public static Cartridge open(Drive drive, String store) throws IOException {
         return new Cartridge(drive, new LabelFile(drive).open(store));
     }
 
     /**
-     * The label of the cartridge in a drive, of whichever store.
+     * Reads the label of the cartridge in a drive, whichever store it belongs to.
      *
-     * @throws RefusedException if it has none
+     * @throws RefusedException if the cartridge has no label
      */
     public static Label labelIn(Drive drive) throws IOException {
         return new LabelFile(drive).read();
     }
 
     /**
-     * For a cartridge whose label cannot be read any more, by the label in the caller's records. Headers and sums are
-     * checked as ever. It cannot be written.
+     * Opens a cartridge whose label is no longer readable, using the label from the caller's records. Headers and
+     * checksums are verified as usual. The cartridge cannot be written.
      */
     public static Cartridge assume(Drive drive, Label label) throws IOException {
         drive.awaitReady();
@@ -64,7 +65,7 @@ public final class Cartridge {
     /**
      * Labels a blank cartridge, and reads the label back.
      *
-     * @throws RefusedException if anything is on it but a torn label of the same store
+     * @throws RefusedException if the cartridge holds anything other than a torn label of the same store
      */
     public static Cartridge label(Drive drive, Label label) throws IOException {
         LabelFile file = new LabelFile(drive);
@@ -72,7 +73,7 @@ public final class Cartridge {
         return new Cartridge(drive, file.write(label));
     }
 
-    /** Labels a cartridge whatever is on it, and reads the label back. */
+    /** Labels a cartridge regardless of its contents, which are lost, and reads the label back. */
     public static Cartridge labelByForce(Drive drive, Label label) throws IOException {
         drive.awaitReady();
         drive.useVariableBlocks();
@@ -91,7 +92,7 @@ public final class Cartridge {
         return length == Head.END;
     }
 
-    /** Gives up all archives on the cartridge, for a new labelling. */
+    /** Writes the label of a new labelling, which erases all tar files on the cartridge. */
     public Cartridge relabel(Label next) throws IOException {
         if (next.labelling() == label.labelling()) {
             throw new IllegalArgumentException("cartridge " + label.barcode() + " needs a new labelling: Label.create");
@@ -102,13 +103,13 @@ public final class Cartridge {
     }
 
     /**
-     * Checks the label again, goes behind the last archive, and starts to append there. A torn archive is overwritten.
+     * Checks the label again, moves past the last tar file, and starts to append there. A torn tar file is overwritten.
      *
-     * @param last the last confirmed archive, or {@link Label#place}
-     * @param writer who writes, for the headers
-     * @param confirmed is given each archive once it is safe, in order, by the thread that adds or confirms
-     * @throws UnknownFilesException if more follows
-     * @throws RefusedException if the cartridge is protected, is another, or lacks that archive
+     * @param last the last confirmed tar file, or {@link Label#place}
+     * @param writer the name of the writer, for the headers of the tar files
+     * @param confirmed receives each tar file in order once it is safely on tape, on the thread that adds or confirms
+     * @throws UnknownFilesException if more than a torn tar file follows {@code last}
+     * @throws RefusedException if the cartridge is write-protected, is a different one, or lacks that tar file
      */
     public Appender append(Host host, TarLocation last, String writer, Limits limits, Consumer<TarFile> confirmed)
             throws IOException {
@@ -136,18 +137,18 @@ public final class Cartridge {
     }
 
     /** Reads a whole member. */
-    public void read(TarLocation place, Member member, Sink sink) throws IOException {
-        read(place, member, member.from(), member.to(), sink);
+    public void read(TarLocation location, Member member, Sink sink) throws IOException {
+        read(location, member, member.from(), member.to(), sink);
     }
 
     /**
-     * Reads the bytes of a file from {@code from} to before {@code to}, which lie in this member. It is fastest in the
-     * order of file numbers and offsets.
+     * Reads the bytes of a file from {@code from} up to, but not including, {@code to}. They must lie in this member.
+     * Reading is fastest in the order of file numbers and offsets.
      *
-     * @throws WrongSumException if a part is damaged; the sink has got those before it
+     * @throws WrongSumException if a part is damaged; the sink has then received the earlier parts
      */
-    public void read(TarLocation place, Member member, long from, long to, Sink sink) throws IOException {
-        requireOwn(place);
+    public void read(TarLocation location, Member member, long from, long to, Sink sink) throws IOException {
+        requireOwn(location);
         if (member.isVoid() || from < member.from() || to > member.to() || from > to) {
             throw new IllegalArgumentException("bytes " + from + " to " + to + " of "
                     + member.file().path() + " are not in this member, which "
@@ -160,10 +161,10 @@ public final class Cartridge {
             long first = Math.max(from, start);
             long end = Math.min(to, start + length);
             if (first < end) {
-                MemorySegment bytes = bytesAt(place, offset, length);
+                MemorySegment bytes = bytesAt(location, offset, length);
                 if (!Sha256.of(bytes).equals(part.sha256())) {
                     head.forget();
-                    throw new WrongSumException(label, place, member, part);
+                    throw new WrongSumException(label, location, member, part);
                 }
                 sink.accept(first, bytes.asSlice(first - start, end - first));
             }
@@ -177,14 +178,14 @@ public final class Cartridge {
         return head.spaceTo(fileNumber) ? FileScan.one(head, fileNumber) : null;
     }
 
-    /** Reads the whole cartridge, and reports each tape file behind the label. */
+    /** Reads the whole cartridge, and reports each tape file after the label. */
     public void scan(Consumer<TapeFile> found) throws IOException {
         scan(label.place(), found);
     }
 
     /**
-     * As {@link #scan(Consumer)}, for what follows an archive. {@code found} must not use this cartridge. If the header
-     * or the filemark of that archive is damaged, this still reports what follows, and then fails.
+     * Scans like {@link #scan(Consumer)}, but only what follows a tar file. {@code found} must not use this cartridge.
+     * If the header or the filemark of that tar file is damaged, still reports what follows, and then fails.
      */
     public void scan(TarLocation after, Consumer<TapeFile> found) throws IOException {
         requireOwn(after);
@@ -206,24 +207,24 @@ public final class Cartridge {
         FileScan.toEnd(head, after.fileNumber() + 1, found);
     }
 
-    /** Goes behind a damaged archive as a scan from the label does. */
-    private boolean readsPast(TarLocation place) throws IOException {
-        int number = place.fileNumber();
+    /** Moves past a damaged tar file by reading it, as a scan from the label would. Returns whether that succeeded. */
+    private boolean readsPast(TarLocation location) throws IOException {
+        int number = location.fileNumber();
         head.forget();
-        if (number == 0 || !(head.locate(number, place.position(), 0) || head.spaceTo(number))) {
+        if (number == 0 || !(head.locate(number, location.position(), 0) || head.spaceTo(number))) {
             return false;
         }
         TapeFile file = FileScan.one(head, number);
         if (file == null || !head.isAtStartOf(number + 1)) {
             return false;
         }
-        TarFile archive = file.archive();
-        return archive == null
+        TarFile tarFile = file.archive();
+        return tarFile == null
                 ? file.state() == TapeFile.State.DAMAGED
-                : archive.place().id() == place.id();
+                : tarFile.place().id() == location.id();
     }
 
-    private MemorySegment bytesAt(TarLocation place, long offset, int length) throws IOException {
+    private MemorySegment bytesAt(TarLocation location, long offset, int length) throws IOException {
         if (partBuffer.length < length) {
             partBuffer = new byte[length];
         }
@@ -231,7 +232,8 @@ public final class Cartridge {
         for (long done = 0; done < length; ) {
             long inBlock = (offset + done) % label.blockBytes();
             long count = Math.min(length - done, label.blockBytes() - inBlock);
-            MemorySegment.copy(head.blockOf(place, (offset + done) / label.blockBytes()), inBlock, bytes, done, count);
+            MemorySegment.copy(
+                    head.blockOf(location, (offset + done) / label.blockBytes()), inBlock, bytes, done, count);
             done += count;
         }
         return bytes;
@@ -266,13 +268,13 @@ public final class Cartridge {
         head = fresh;
     }
 
-    private void requireOwn(TarLocation place) throws RefusedException {
+    private void requireOwn(TarLocation location) throws RefusedException {
         requireNoAppender();
-        if (place.labelling() != label.labelling()) {
+        if (location.labelling() != label.labelling()) {
             throw new RefusedException(
                     Reason.OTHER_LABELLING,
                     "cartridge " + label.barcode() + " has labelling " + Line.ofId(label.labelling())
-                            + ", but the archive was written on " + Line.ofId(place.labelling())
+                            + ", but the tar file was written on " + Line.ofId(location.labelling())
                             + "; it is another cartridge, or was labelled anew. If the warm place has come back from a"
                             + " backup, run 'scoutfs tape rebuild --all'");
         }

@@ -3,25 +3,31 @@ package org.scoutfs.tape.cartridge;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/** The bytes of a {@link SourceFile}. An IOException makes the member void; it does not harm the archive. */
+/** Supplies the bytes of a {@link SourceFile}. An IOException makes the member void, but does not harm the tar file. */
 public interface Contents {
     /**
-     * Reads as {@code pread} does.
+     * Reads bytes at an offset, like {@code pread}.
      *
      * @param into valid during the call only
-     * @return how many bytes; 0 or less at the end of the file
+     * @return the number of bytes read; 0 or less at the end of the file
      */
     int read(long offset, MemorySegment into) throws IOException;
 
-    /** Throws unless the file still is the version that was described. Called after each piece was read. */
+    /** Throws unless the file still has the data version that was described. Called after each piece is read. */
     void checkUnchanged() throws IOException;
 
-    /** As {@code SEEK_DATA}: the first byte from {@code offset} on that is in no hole; the size or more if none is. */
+    /**
+     * Returns the first offset at or after {@code offset} that is not in a hole, like {@code SEEK_DATA}. Returns the
+     * file size or more if there is none.
+     */
     default long nextData(long offset) throws IOException {
         return offset;
     }
 
-    /** Whether to compute the plain sum. It hashes holes as zeros, about a second for each GiB. */
+    /**
+     * Returns whether to compute the plain SHA-256 of the whole file. That hashes holes as zeros, at about a second for
+     * each GiB.
+     */
     default boolean wantsPlainSum() {
         return true;
     }

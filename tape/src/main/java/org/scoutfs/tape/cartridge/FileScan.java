@@ -7,9 +7,15 @@ import org.scoutfs.tape.cartridge.TapeFile.State;
 import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.TapeException;
 
-/** Reads one tape file to its end, past damage as far as the drive allows, and judges it. */
+/**
+ * Reads one tape file to its end, skipping damage as far as the drive allows, and determines its
+ * {@link TapeFile.State}.
+ */
 final class FileScan {
-    /** A drive may try for many minutes at each bad block. After so many, the rest of the file is passed over. */
+    /**
+     * The number of bad blocks after which the rest of a tape file is skipped. A drive may retry each bad block for
+     * many minutes.
+     */
     private static final int MAX_ERRORS = 16;
 
     private final Head head;
@@ -31,7 +37,7 @@ final class FileScan {
         this.finder = new IndexFinder(labelling, number);
     }
 
-    /** All tape files from the one at whose start the tape stands. */
+    /** Scans all remaining tape files. The tape must be at the start of the first one. */
     static void toEnd(Head head, int first, Consumer<TapeFile> found) throws IOException {
         boolean more = true;
         for (int number = first; more; number++) {
@@ -43,14 +49,14 @@ final class FileScan {
         }
     }
 
-    /** The tape file at whose start the tape stands; null at the end of data. */
+    /** Scans the tape file that starts at the current position. Returns null at the end of data. */
     static @Nullable TapeFile one(Head head, int number) throws IOException {
         FileScan scan = new FileScan(head, number);
         boolean finished = scan.readToNextFile();
         return finished || scan.blocks > 0 ? scan.judge(finished) : null;
     }
 
-    /** False if the data ends first. */
+    /** Reads up to the start of the next tape file. Returns false if the data ends first. */
     private boolean readToNextFile() throws IOException {
         while (true) {
             int length;
@@ -63,7 +69,7 @@ final class FileScan {
                     continue;
                 }
                 if (file == number + 1) {
-                    // What could not be read was the filemark.
+                    // The unreadable block was the filemark.
                     blocks--;
                     head.enter(number + 1);
                     return true;
@@ -97,9 +103,9 @@ final class FileScan {
     private TapeFile judge(boolean finished) {
         TarFile archive = archive();
         if (archive == null && (foreign || (blocks == 0 && errors == 0))) {
-            return new TapeFile(number, State.FOREIGN, null, "it is no archive of this cartridge");
+            return new TapeFile(number, State.FOREIGN, null, "it is not a tar file of this cartridge");
         }
-        // With its index and a bad block, an archive may have lost nothing but its filemark.
+        // A tar file that has its index and a bad block is not torn: the bad block may be just its filemark.
         if (!finished && (archive == null || errors == 0)) {
             return new TapeFile(number, State.TORN, null, "the data ends after " + blocks + " blocks");
         }

@@ -3,7 +3,7 @@ package org.scoutfs.tape.cartridge;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
-/** The plain sum of a file and those of its parts, from the parts in order. One thread at a time. */
+/** Computes the plain SHA-256 of a whole file and that of each part, from the parts in order. Not thread-safe. */
 final class FileSums {
     private final @Nullable Sha256 plain;
     private @Nullable Sha256 part;

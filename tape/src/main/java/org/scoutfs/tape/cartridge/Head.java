@@ -10,14 +10,17 @@ import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
 import org.scoutfs.tape.scsi.Sense;
 
-/** Where the tape stands, by tape file and block in it, and the ways to get elsewhere. */
+/** Tracks the position of the tape, as a tape file and a block in it, and moves the tape to other positions. */
 final class Head {
     /** What {@link #read} returns at the end of data. */
     static final int END = -1;
 
     private static final int LOST = -1;
 
-    /** A drive reads so far in less time than it stops and starts. */
+    /**
+     * The distance up to which blocks are read and discarded, because that is faster than stopping the drive and
+     * seeking.
+     */
     private static final int NEAR_BLOCKS = 1024;
 
     private final Drive drive;
@@ -30,13 +33,13 @@ final class Head {
     private long block;
     private long fileStart;
 
-    /** Of the block before {@link #block}, if the buffer has it; else 0. */
+    /** The length of the block before {@link #block} if that block is in the buffer; otherwise 0. */
     private int bufferedBytes;
 
-    /** The archive whose header was found in this tape file. */
+    /** The tar file whose header was found in the current tape file; null if none was. */
     private @Nullable TarLocation checked;
 
-    /** @param countsBlocks whether the drive's positions are of use */
+    /** @param countsBlocks whether the drive reports usable block positions */
     Head(Drive drive, Label label, boolean countsBlocks) {
         this.drive = drive;
         this.label = label;
@@ -49,12 +52,15 @@ final class Head {
         return drive.position().map(Drive.Position::block).orElse(TarLocation.UNKNOWN);
     }
 
-    /** Whether the failure is one of this spot of the tape, and not of the drive. */
+    /** Returns whether a failure is caused by this spot of the tape, and not by the drive. */
     static boolean isDamage(TapeException e) {
         return e.kind() == Kind.MEDIUM_ERROR || e.kind() == Kind.BLOCK_TOO_LONG;
     }
 
-    /** Also where the drive lost power before it had marked the end (14/03), and at the physical end (00/02). */
+    /**
+     * Returns whether a failure means the end of data. That includes an end that the drive did not mark because it lost
+     * power (14/03), and the physical end of the tape (00/02).
+     */
     static boolean isEnd(TapeException e) {
         int code = e.sense().map(Sense::code).orElse(0);
         return e.kind() == Kind.END_OF_DATA || (e.kind() == Kind.MEDIUM_ERROR && (code == 0x1403 || code == 0x0002));
@@ -64,7 +70,7 @@ final class Head {
         return label;
     }
 
-    /** The position of the first block of this tape file, or {@link TarLocation#UNKNOWN}. */
+    /** Returns the position of the first block of the current tape file, or {@link TarLocation#UNKNOWN}. */
     long fileStart() {
         return fileStart;
     }
@@ -74,7 +80,7 @@ final class Head {
         return buffer.asSlice(0, bufferedBytes);
     }
 
-    /** The tape file in which the drive says it is, or {@link Drive#UNKNOWN}. */
+    /** Returns the number of the current tape file as the drive reports it, or {@link Drive#UNKNOWN}. */
     long fileByDrive() throws IOException {
         return drive.position().map(Drive.Position::file).orElse(Drive.UNKNOWN);
     }
@@ -89,7 +95,7 @@ final class Head {
         bufferedBytes = 0;
     }
 
-    /** The length of the next block, {@link Drive#FILEMARK} or {@link #END}. */
+    /** Reads the next block. Returns its length, {@link Drive#FILEMARK} or {@link #END}. */
     int read() throws IOException {
         bufferedBytes = 0;
         try {
@@ -111,7 +117,7 @@ final class Head {
         return bufferedBytes;
     }
 
-    /** Goes to the start of a tape file by counting filemarks; false if the data ends before it. */
+    /** Moves to the start of a tape file by counting filemarks. Returns false if the data ends before it. */
     boolean spaceTo(int fileNumber) throws IOException {
         if (isAtStartOf(fileNumber)) {
             return true;
@@ -134,7 +140,10 @@ final class Head {
         return true;
     }
 
-    /** Goes to a block of the tape file that begins at {@code start}; false if LOCATE does not get there. */
+    /**
+     * Moves to a block of the tape file that begins at {@code start}. Returns false if the LOCATE command does not get
+     * there.
+     */
     boolean locate(int fileNumber, long start, long blockInFile) throws IOException {
         if (!locates || start < 0) {
             return false;
@@ -166,11 +175,11 @@ final class Head {
         return true;
     }
 
-    /** Goes behind the first block of an archive, and checks that its header is there. */
-    void find(TarLocation place) throws IOException {
-        if (!isAtStartOf(place.fileNumber()) && locate(place.fileNumber(), place.position(), 0)) {
+    /** Moves to a tar file, reads its first block, and checks that it holds the expected header. */
+    void find(TarLocation location) throws IOException {
+        if (!isAtStartOf(location.fileNumber()) && locate(location.fileNumber(), location.position(), 0)) {
             try {
-                if (readsHeaderOf(place)) {
+                if (readsHeaderOf(location)) {
                     return;
                 }
             } catch (TapeException e) {
@@ -180,75 +189,81 @@ final class Head {
             }
             forget();
         }
-        if (!spaceTo(place.fileNumber()) || !readsHeaderOf(place)) {
+        if (!spaceTo(location.fileNumber()) || !readsHeaderOf(location)) {
             forget();
-            throw missing(place, "is not there");
+            throw missing(location, "is not there");
         }
     }
 
-    /** A block of an archive. Valid until the next call. */
-    MemorySegment blockOf(TarLocation place, long number) throws IOException {
-        if (!place.equals(checked) || (number < nearest() && !locate(file, fileStart, number))) {
-            findOrPassHeader(place, number);
+    /** Returns one block of a tar file. The buffer is valid until the next call. */
+    MemorySegment blockOf(TarLocation location, long number) throws IOException {
+        if (!location.equals(checked) || (number < nearest() && !locate(file, fileStart, number))) {
+            findOrPassHeader(location, number);
         }
         if (number - block > NEAR_BLOCKS && !locate(file, fileStart, number) && file == LOST) {
-            find(place);
+            find(location);
         }
         while (block <= number) {
-            if (readTowards(place, number) != label.blockBytes()) {
+            if (readTowards(location, number) != label.blockBytes()) {
                 forget();
-                throw missing(place, "has no block " + number + " of " + label.blockBytes() + " bytes");
+                throw missing(location, "has no block " + number + " of " + label.blockBytes() + " bytes");
             }
         }
         return buffer;
     }
 
-    RefusedException missing(TarLocation place, String how) {
+    RefusedException missing(TarLocation location, String how) {
         return new RefusedException(
                 Reason.ARCHIVE_MISSING,
-                "cartridge " + label.barcode() + ": archive " + Line.ofId(place.id()) + " in tape file "
-                        + place.fileNumber() + " " + how
+                "cartridge " + label.barcode() + ": tar file " + Line.ofId(location.id()) + " in tape file "
+                        + location.fileNumber() + " " + how
                         + "; scan the cartridge, and use another copy of what it lacks");
     }
 
-    /** The first block that can be had without going back. */
+    /** Returns the number of the first block that is available without moving the tape backwards. */
     private long nearest() {
         return bufferedBytes > 0 ? block - 1 : block;
     }
 
-    /** An unreadable header need not cost the whole archive: the sums of its parts still tell what is right. */
-    private void findOrPassHeader(TarLocation place, long number) throws IOException {
+    /**
+     * Finds a tar file, or moves straight to the wanted block if its header is unreadable. The checksums of the parts
+     * still show whether the data is right.
+     */
+    private void findOrPassHeader(TarLocation location, long number) throws IOException {
         try {
-            find(place);
+            find(location);
         } catch (TapeException e) {
-            if (!isDamage(e) || number == 0 || !locate(place.fileNumber(), place.position(), number)) {
+            if (!isDamage(e) || number == 0 || !locate(location.fileNumber(), location.position(), number)) {
                 throw e;
             }
-            checked = place;
+            checked = location;
         }
     }
 
-    /** Nor need a damaged block on the way cost the one that is wanted. */
-    private int readTowards(TarLocation place, long number) throws IOException {
+    /**
+     * Reads the next block. If a block before the wanted one is damaged, moves straight to the wanted block and reads
+     * that.
+     */
+    private int readTowards(TarLocation location, long number) throws IOException {
         boolean onTheWay = block < number;
         try {
             return read();
         } catch (TapeException e) {
-            if (!isDamage(e) || !onTheWay || !locate(place.fileNumber(), fileStart, number)) {
+            if (!isDamage(e) || !onTheWay || !locate(location.fileNumber(), fileStart, number)) {
                 throw e;
             }
-            checked = place;
+            checked = location;
             return read();
         }
     }
 
-    private boolean readsHeaderOf(TarLocation place) throws IOException {
-        Header header = read() > 0 ? Header.parse(buffered(), place.labelling(), place.fileNumber()) : null;
-        checked = header != null && header.id() == place.id() ? place : null;
+    private boolean readsHeaderOf(TarLocation location) throws IOException {
+        Header header = read() > 0 ? Header.parse(buffered(), location.labelling(), location.fileNumber()) : null;
+        checked = header != null && header.id() == location.id() ? location : null;
         return checked != null;
     }
 
-    /** Notes that the tape stands at the start of this tape file. */
+    /** Notes that the tape is at the start of the given tape file. */
     void enter(int fileNumber) throws IOException {
         forget();
         fileStart = countsBlocks ? positionOf(drive) : TarLocation.UNKNOWN;

@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.WallTime;
 
-/** The first member of an archive. Its line is also the first of the index. */
+/** The first member of a tar file, which identifies it. The same line is also the first line of the index. */
 record Header(long labelling, int fileNumber, long id, String writer, WallTime written) {
-    /** Escaped, this still fits into the smallest block. */
+    /** The maximum length of a writer's name. Even when escaped, such a name fits into the smallest block. */
     static final int MAX_WRITER_CHARS = 200;
 
     private static final String WORD = "scoutfs-archive";
@@ -25,7 +25,10 @@ record Header(long labelling, int fileNumber, long id, String writer, WallTime w
         return Tar.textMember(nameOf("header"), line(label), written);
     }
 
-    /** Null unless this is the first block of that tape file of that labelling. */
+    /**
+     * Parses the header in a block. Returns null unless the block is the first one of the given tape file and
+     * labelling.
+     */
     static @Nullable Header parse(MemorySegment block, long labelling, int fileNumber) {
         String text = Tar.firstText(block, MemberNames.ofOwn(labelling, fileNumber, "header"));
         try {

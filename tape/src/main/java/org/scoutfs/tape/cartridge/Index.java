@@ -5,22 +5,22 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The last two members of an archive: the index for the store, and the sums for {@code sha256sum}.
+ * The last two members of a tar file: the index for the store, and the checksums for {@code sha256sum}.
  *
- * @param crc32c of all bytes of the archive before the index
+ * @param crc32c the checksum of all bytes of the tar file before the index
  */
 record Index(Header header, List<Member> members, long crc32c) {
     static final String NAME = "index";
 
-    /** An archive ends when its index may have reached this. */
+    /** A tar file is ended when the estimated size of its index reaches this value. */
     static final int FULL_BYTES = 8 << 20;
 
-    /** With the largest member added to a full one. */
+    /** The maximum size of an index: a full index plus the largest possible member. */
     static final int MAX_BYTES = 32 << 20;
 
     private static final String NO_SUM_MATCHES = "0".repeat(64);
 
-    /** About what a member adds. */
+    /** Estimates the bytes that a member adds to the index. */
     static long bytesFor(Piece piece) {
         return 450
                 + 3L * piece.file().path().latin1().length()
@@ -71,11 +71,15 @@ record Index(Header header, List<Member> members, long crc32c) {
         }
     }
 
-    /** @throws IllegalArgumentException if the text is damaged, or the index of another tape file */
+    /**
+     * Parses the text of an index.
+     *
+     * @throws IllegalArgumentException if the text is damaged, or is the index of another tape file
+     */
     static Index parse(String text, long labelling, int fileNumber) {
         String before = text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1);
         if (!text.substring(before.length()).equals(endLine(before))) {
-            throw new IllegalArgumentException("its sum is wrong");
+            throw new IllegalArgumentException("the checksum of the index is wrong");
         }
         Iterator<String> lines = before.lines().iterator();
         Header header = Header.parse(next(lines), labelling, fileNumber);
@@ -91,7 +95,7 @@ record Index(Header header, List<Member> members, long crc32c) {
 
     private static Line next(Iterator<String> lines) {
         if (!lines.hasNext()) {
-            throw new IllegalArgumentException("it ends early");
+            throw new IllegalArgumentException("the index ends early");
         }
         return new Line(lines.next());
     }
@@ -126,7 +130,10 @@ record Index(Header header, List<Member> members, long crc32c) {
                 line.textOrNull("void"));
     }
 
-    /** A file in pieces has one sum, with its last or void piece, under the name that it has once joined. */
+    /**
+     * Returns the text for {@code sha256sum}. A file in several pieces has only one checksum, listed with its last or
+     * void piece, under the name that the joined file has.
+     */
     String sums(String indexText) {
         StringBuilder sums = new StringBuilder();
         for (Member member : members) {
@@ -143,7 +150,10 @@ record Index(Header header, List<Member> members, long crc32c) {
         return sums.toString();
     }
 
-    /** A carriage return is escaped only where sha256sum would drop it: releases before 9.0 do not know the escape. */
+    /**
+     * Appends one line for {@code sha256sum}. A carriage return is escaped only where sha256sum would drop it, because
+     * coreutils before 9.0 do not know that escape.
+     */
     private static void appendSum(StringBuilder sums, String sum, String name) {
         String escaped = name.replace("\\", "\\\\").replace("\n", "\\n");
         if (escaped.endsWith("\r")) {

@@ -9,8 +9,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the index in the blocks of an archive. It searches for the name instead of following tar's headers, so it does
- * not depend on the blocks before. The last one counts: an earlier one would be in the contents of a file.
+ * Finds the index in the blocks of a tar file. It searches for the index's name instead of following the tar headers,
+ * so damage to earlier blocks does not matter. The last match counts, because an earlier one would be part of a file's
+ * contents.
  */
 final class IndexFinder {
     private final long labelling;
@@ -34,7 +35,7 @@ final class IndexFinder {
         return index;
     }
 
-    /** Whether all before the index was as it says. */
+    /** Returns whether all bytes before the index match the checksum in the index. */
     boolean isIntact() {
         return intact;
     }

@@ -8,11 +8,11 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
 
 /**
- * Tape file 0: one block, a tar archive with one text.
+ * The label of a cartridge. It is tape file 0: a single block in tar format that holds one text.
  *
  * @param store the id of the store that owns the cartridge
- * @param labelling random, and new each time that the cartridge is labelled
- * @param blockBytes of every block on the cartridge
+ * @param labelling a random number that is new each time the cartridge is labelled
+ * @param blockBytes the size of every block on the cartridge
  */
 public record Label(String store, String barcode, long labelling, int blockBytes, WallTime labelled) {
     public static final int DEFAULT_BLOCK_BYTES = 256 << 10;
@@ -56,11 +56,11 @@ public record Label(String store, String barcode, long labelling, int blockBytes
         }
         if (blockBytes < MIN_BLOCK_BYTES || blockBytes > MAX_BLOCK_BYTES || blockBytes % Tar.RECORD != 0) {
             throw new IllegalArgumentException(
-                    "blocks of " + blockBytes + " bytes; use a multiple of 512 from 4 KiB to 1 MiB");
+                    "blocks of " + blockBytes + " bytes are not allowed; use a multiple of 512 from 4 KiB to 1 MiB");
         }
     }
 
-    /** The label for a new labelling. */
+    /** Creates a label with a new random labelling. */
     public static Label create(Host host, String store, String barcode, int blockBytes) {
         return new Label(
                 store,
@@ -70,7 +70,7 @@ public record Label(String store, String barcode, long labelling, int blockBytes
                 host.clock().wallTime());
     }
 
-    /** What stands for the last confirmed archive while there is none. */
+    /** Returns the location of the label. It stands in for the last confirmed tar file while there is none. */
     public TarLocation place() {
         return new TarLocation(labelling, 0, labelling, TarLocation.UNKNOWN, 1);
     }
@@ -86,7 +86,8 @@ public record Label(String store, String barcode, long labelling, int blockBytes
     }
 
     /**
-     * Of a label of any version; empty if the block is none. It only names the cartridge: its user checks the label.
+     * Returns the barcode in a label of any format version, or an empty string if the block is not a label. This only
+     * identifies the cartridge; whoever uses it must still check the label.
      */
     public static String barcodeIn(MemorySegment block) {
         Line line = firstLine(block);
@@ -103,7 +104,7 @@ public record Label(String store, String barcode, long labelling, int blockBytes
         return new Line(text == null ? "" : text.lines().findFirst().orElse(""));
     }
 
-    /** Null if the block is no label. */
+    /** Parses a label. Returns null if the block is not a label. */
     static @Nullable Label parse(MemorySegment block) throws RefusedException {
         Line line = firstLine(block);
         if (!line.is(WORD)) {
@@ -113,8 +114,8 @@ public record Label(String store, String barcode, long labelling, int blockBytes
             if (line.number("version") != VERSION) {
                 throw new RefusedException(
                         RefusedException.Reason.UNKNOWN_VERSION,
-                        "the cartridge has format version " + line.number("version") + ", and this release knows "
-                                + VERSION + "; use a later release");
+                        "the cartridge has format version " + line.number("version")
+                                + ", and this version of ScoutFS reads only " + VERSION + "; upgrade ScoutFS");
             }
             return new Label(
                     line.text("store"),

@@ -8,7 +8,7 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
 
-/** Reads and writes tape file 0, which decides whose cartridge it is. */
+/** Reads and writes tape file 0, the label that says which store owns the cartridge. */
 final class LabelFile {
     private final Drive drive;
 
@@ -24,7 +24,7 @@ final class LabelFile {
         return readLabel(buffer);
     }
 
-    /** Leaves the tape at the start of tape file 1. */
+    /** Reads the label and checks its store. Leaves the tape at the start of tape file 1. */
     Head open(String store) throws IOException {
         Label label = read();
         if (!label.store().equals(store)) {
@@ -51,8 +51,8 @@ final class LabelFile {
             if (drive.isPartitioned()) {
                 throw refused(
                         Reason.PARTITIONED,
-                        "has partitions, as one of LTFS has, and would hold only a small part; 'scoutfs tape label"
-                                + " --force' formats it");
+                        "has partitions, like an LTFS cartridge, so only a small part could be used;"
+                                + " 'scoutfs tape label --force' formats it, which erases all its data");
             }
             return;
         }
@@ -65,7 +65,7 @@ final class LabelFile {
         }
     }
 
-    /** As {@link #write}, on a cartridge that may have partitions. */
+    /** Writes a label like {@link #write}, but first formats the cartridge if it has partitions. */
     Head overwrite(Label label) throws IOException {
         requireWritable();
         if (drive.isPartitioned()) {
@@ -78,7 +78,7 @@ final class LabelFile {
         requireWritable();
         if (label.blockBytes() > maxBlockBytes()) {
             throw new IOException(drive.name() + " takes blocks of at most " + maxBlockBytes() + " bytes, not of "
-                    + label.blockBytes() + "; label with smaller ones");
+                    + label.blockBytes() + "; label with a smaller block size");
         }
         drive.rewind();
         drive.write(MemorySegment.ofArray(label.block()));
@@ -112,7 +112,10 @@ final class LabelFile {
         return label;
     }
 
-    /** The second proof, after the first read has found no data. */
+    /**
+     * Returns whether the end of data is at the beginning of the tape. This is the second proof that a cartridge is
+     * blank, after the first read has found no data.
+     */
     private boolean endsAtBeginning() throws IOException {
         drive.rewind();
         long beginning = Head.positionOf(drive);
@@ -128,7 +131,8 @@ final class LabelFile {
     }
 
     /**
-     * HP's early drives report a new tape as a medium error, 3/14/03. That counts only if the drive has not moved on.
+     * Returns whether a failure means that the tape is new. HP's early drives report that as medium error 3/14/03,
+     * which counts only if the drive is still at position 0.
      */
     private boolean isNeverWritten(TapeException e) throws IOException {
         return e.sense().filter(sense -> sense.number().equals("3/14/03")).isPresent() && Head.positionOf(drive) == 0;

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.WallTime;
 
 /**
- * A line of label, header or index: a word, then {@code key=value} with blanks between. Values are printable ASCII,
- * with {@code %XX} for other bytes. Unknown keys are ignored; all else that is wrong is an IllegalArgumentException.
+ * A line of a label, header or index: a word, followed by {@code key=value} pairs separated by spaces. Values are
+ * printable ASCII, with {@code %XX} for other bytes. Unknown keys are ignored; any other error throws an
+ * IllegalArgumentException.
  */
 final class Line {
     private static final HexFormat HEX = HexFormat.of();
@@ -38,7 +39,7 @@ final class Line {
         return values.containsKey(key);
     }
 
-    /** A character for each byte. */
+    /** Returns the unescaped value of a key, with one character for each byte. */
     String bytes(String key) {
         String value = values.get(key);
         if (value == null) {
@@ -78,7 +79,7 @@ final class Line {
     WallTime time(String key) {
         String[] halves = bytes(key).split("\\.", -1);
         if (halves.length != 2) {
-            throw new IllegalArgumentException(key + " is no time");
+            throw new IllegalArgumentException(key + " is not a valid time");
         }
         return new WallTime(Long.parseLong(halves[0]), Integer.parseInt(halves[1]));
     }
@@ -87,7 +88,9 @@ final class Line {
         return HEX.toHexDigits(id);
     }
 
-    /** Seconds, and the nanoseconds that are added to them. */
+    /**
+     * Formats a time as seconds, a dot, and the nanoseconds that are added to them (also if the seconds are negative).
+     */
     static String ofTime(WallTime time) {
         return time.seconds() + "." + padded(time.nanos(), 9);
     }

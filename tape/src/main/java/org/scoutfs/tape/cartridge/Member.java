@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file or a piece of one in an archive, as the index has it.
+ * A file, or one piece of a file, in a tar file, as the index describes it.
  *
- * @param piece counted from 0
- * @param from the offset in the file of the first byte, and {@code to} that behind the last
- * @param offset where the first of the parts begins, in bytes from the start of the tape file
- * @param parts those that are stored, in order; all others are holes
- * @param sha256 the plain sum of the whole file; only in its last piece, and only if it was wanted
- * @param origin where the first piece of this copy of the file was first written; null in that member itself. It joins
- *     pieces, and stays when they are copied to other cartridges
- * @param voidReason why these are not the file's bytes; null if they are
+ * @param piece the number of the piece, counted from 0
+ * @param from the offset in the file of the first byte; {@code to} is the offset after the last byte
+ * @param offset where the first part begins, in bytes from the start of the tape file
+ * @param parts the stored parts, in order; all other parts are holes
+ * @param sha256 the plain checksum of the whole file; only in its last piece, and only if it was wanted
+ * @param origin where the first piece of this copy of the file was first written; null in that member itself. It links
+ *     the pieces, and stays the same when they are copied to other cartridges
+ * @param voidReason why the member does not hold the file's bytes; null if it does
  */
 public record Member(
         SourceFile file,
@@ -29,7 +29,10 @@ public record Member(
         @Nullable String voidReason) {
     static final int MAX_PART_BYTES = 4 << 20;
 
-    /** The bytes of the file from {@code number * partBytes} on. Only the last one of a file is shorter. */
+    /**
+     * One part of a file, with its checksum: {@code partBytes} bytes from offset {@code number * partBytes}. Only the
+     * last part of a file can be shorter.
+     */
     public record Part(long number, String sha256) {}
 
     public Member {
@@ -51,7 +54,7 @@ public record Member(
         return voidReason != null;
     }
 
-    /** Of the parts that are stored. */
+    /** Returns the total size of the stored parts, without holes. */
     public long storedBytes() {
         return parts.isEmpty() ? 0 : (parts.size() - 1L) * partBytes + bytesOf(parts.getLast());
     }
@@ -60,7 +63,7 @@ public record Member(
         return (int) Math.min(partBytes, to - part.number() * partBytes);
     }
 
-    /** Whether bytes are those of one of its parts. */
+    /** Returns whether the given bytes have the length and checksum of a part. */
     public boolean matches(Part part, MemorySegment bytes) {
         return bytes.byteSize() == bytesOf(part) && Sha256.of(bytes).equals(part.sha256());
     }

@@ -1,15 +1,21 @@
 package org.scoutfs.tape.cartridge;
 
-/** The names under which tar sees members. None is absolute or has {@code ..}, whatever a file's path is. */
+/**
+ * The names that members have in a tar file. No name is absolute or contains {@code ..}, whatever the path of the file
+ * is.
+ */
 final class MemberNames {
-    /** Leaves room within PATH_MAX for what the name of a piece adds. */
+    /** The longest path that is used as a name. It leaves room within PATH_MAX for what the name of a piece adds. */
     private static final int MAX_PATH_BYTES = 4000;
 
     private static final int MAX_NAME_BYTES = 255;
 
     private MemberNames() {}
 
-    /** A path that tar could not create is replaced by inode number and data version; the index has it all the same. */
+    /**
+     * Returns the name of a whole file. A path that tar could not create is replaced by inode number and data version;
+     * the index still has the path.
+     */
     static String ofFile(SourceFile file) {
         String path = file.path().latin1();
         if (file.kind() == SourceFile.Kind.CATALOG) {
@@ -25,7 +31,10 @@ final class MemberNames {
         return "pieces/" + version(file) + "/" + ofFile(file) + "/" + Line.padded(piece, 8) + (last ? ".last" : "");
     }
 
-    /** For header, index and sums. Differs for each archive, so many can be extracted into one directory. */
+    /**
+     * Returns the name of a tar file's header, index or checksums. The names differ between tar files, so many can be
+     * extracted into one directory.
+     */
     static String ofOwn(long labelling, int fileNumber, String name) {
         return "scoutfs/" + Line.ofId(labelling) + "/" + Line.padded(fileNumber, 6) + "/" + name;
     }

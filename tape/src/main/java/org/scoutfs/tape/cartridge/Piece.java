@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the next member of a file will cover. Tar needs that before the contents.
+ * The range of a file that its next member will cover. The tar header needs this before the contents are read.
  *
- * @param parts the numbers of those that have data
+ * @param parts the numbers of the parts that hold data
  */
 record Piece(SourceFile file, int number, long from, long to, int partBytes, List<Long> parts) {
-    /** Holes do not count, so a file with little data stays in one piece however long it is. */
+    /**
+     * Plans the next piece of a file. Holes do not count towards its size, so a file with little data stays in one
+     * piece however long it is.
+     */
     static Piece plan(SourceFile file, Contents contents, int number, long from, Limits limits) throws IOException {
         int partBytes = limits.partBytes();
         List<Long> parts = new ArrayList<>();

@@ -2,25 +2,25 @@ package org.scoutfs.tape.cartridge;
 
 import java.io.IOException;
 
-/** The cartridge is not what the operation needs. Nothing was written, and to try again does not help. */
+/** The cartridge is not what the operation needs. Nothing was written, and a retry does not help. */
 public final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What was found. */
+    /** Why the cartridge was refused. */
     public enum Reason {
         BLANK,
         FOREIGN_DATA,
         OTHER_STORE,
         UNKNOWN_VERSION,
-        /** Labelling was cut short before the filemark. The same store may label it again. */
+        /** Labelling was interrupted before the filemark. The same store may label the cartridge again. */
         TORN_LABEL,
         ALREADY_LABELLED,
-        /** Another cartridge of the store, or the same one labelled anew. */
+        /** The cartridge is another one of the same store, or was relabelled. */
         OTHER_LABELLING,
         WRITE_PROTECTED,
-        /** Only its first partition would be used. */
+        /** The cartridge has partitions, and only the first would be used. */
         PARTITIONED,
-        /** An archive is not where the caller says it is, or has another length. */
+        /** A tar file is not where the caller expects it, or has a different length. */
         ARCHIVE_MISSING
     }
 

@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A running SHA-256. One thread at a time. */
+/** Computes a SHA-256 incrementally. Not thread-safe. */
 final class Sha256 {
     private static final byte[] ZEROS = new byte[64 << 10];
 

@@ -3,10 +3,10 @@ package org.scoutfs.tape.cartridge;
 import org.scoutfs.host.WallTime;
 
 /**
- * One version of a regular file, as a cartridge describes it.
+ * One data version of a regular file, as a cartridge describes it.
  *
- * @param uid unsigned, as {@code gid}
- * @param mode permissions, without the type
+ * @param uid unsigned, like {@code gid}
+ * @param mode the permission bits, without the file type
  */
 public record SourceFile(
         Kind kind,
@@ -19,7 +19,10 @@ public record SourceFile(
         int mode,
         WallTime mtime,
         WallTime atime) {
-    /** Each kind has a directory of its own, so their paths cannot collide. */
+    /**
+     * Whether a file belongs to a user or to the catalog. Each kind has its own directory in a tar file, so their paths
+     * cannot collide.
+     */
     public enum Kind {
         USER,
         CATALOG
@@ -35,7 +38,7 @@ public record SourceFile(
         }
     }
 
-    /** A file of the catalog. It belongs to root, since it has the names of all users' files. */
+    /** Describes a file of the catalog. Root owns it, because it holds the names of all users' files. */
     public static SourceFile ofCatalog(String name, long sizeBytes, WallTime time) {
         return new SourceFile(Kind.CATALOG, BytePath.of(name), 0, 0, sizeBytes, 0, 0, 0600, time, time);
     }

@@ -3,21 +3,21 @@ package org.scoutfs.tape.cartridge;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found in one tape file.
+ * The result of scanning one tape file.
  *
- * @param archive present if a sound index was found, also among damaged blocks
- * @param problem empty if it is sound
+ * @param archive the tar file if a sound index was found, even among damaged blocks; otherwise null
+ * @param problem what is wrong; empty if the tape file is sound
  */
 public record TapeFile(int number, State state, @Nullable TarFile archive, String problem) {
-    /** Only a torn file is ever overwritten. */
+    /** The condition of a tape file. Only a torn file is ever overwritten. */
     public enum State {
         /** Every block was read and is as it was written, and the filemark is there. */
         SOUND,
-        /** An archive that was finished, or may have been. */
+        /** A damaged tar file that was, or may have been, completely written. */
         DAMAGED,
-        /** The data ends before the filemark, so it was never confirmed. */
+        /** The data ends before the filemark, so the tar file was never confirmed. */
         TORN,
-        /** It does not begin with the header that belongs here. */
+        /** The tape file does not begin with the header that belongs at this position. */
         FOREIGN
     }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.WallTime;
 
 /**
- * Headers of the pax format. Strings have a character for each byte. Only keywords that GNU tar knows are used, since
- * it warns of others.
+ * Builds and parses tar headers in the pax format. Strings have one character for each byte. Only keywords that GNU tar
+ * knows are used, because it warns about others.
  *
  * <pre>off len field      off len field      off len field
  *   0 100 name       116   8 gid        148   8 checksum
@@ -33,12 +33,15 @@ final class Tar {
         return (int) (-bytes & (RECORD - 1));
     }
 
-    /** A whole member of the format's own, with a single header. Only root may read it: an index has all paths. */
+    /**
+     * Returns a complete member with one of ScoutFS's own texts, using a single tar header. Only root may read the
+     * extracted file, because an index lists all paths.
+     */
     static byte[] textMember(String name, String text, WallTime time) {
         return withText(header(name, '0', 0600, 0, 0, text.length(), time), text);
     }
 
-    /** The length of the text if a {@link #textMember} of this name begins at {@code at}, else -1. */
+    /** Returns the length of the text if a {@link #textMember} of this name begins at {@code at}, otherwise -1. */
     static long textBytes(MemorySegment block, long at, String name) {
         if (block.byteSize() - at < RECORD) {
             return -1;
@@ -52,7 +55,7 @@ final class Tar {
         return number(header, CHECKSUM, 6) == checksum(header) ? number(header, SIZE, 11) : -1;
     }
 
-    /** The text of the {@link #textMember} of this name with which a block begins, if it does. */
+    /** Returns the text if the block begins with a {@link #textMember} of this name, otherwise null. */
     static @Nullable String firstText(MemorySegment block, String name) {
         long bytes = textBytes(block, 0, name);
         if (bytes < 0 || bytes > block.byteSize() - RECORD) {
@@ -61,7 +64,7 @@ final class Tar {
         return new String(block.asSlice(RECORD, bytes).toArray(ValueLayout.JAVA_BYTE), ISO_8859_1);
     }
 
-    /** All that precedes the parts of a piece. One with holes gets GNU's sparse format 1.0. */
+    /** Returns the tar headers that precede the parts of a piece. A piece with holes uses GNU's sparse format 1.0. */
     static byte[] headers(Piece piece) {
         SourceFile file = piece.file();
         String name = piece.name();
@@ -94,7 +97,10 @@ final class Tar {
         return all.toByteArray();
     }
 
-    /** An extent for each part, and an empty one at the end, by which tar sets the size. */
+    /**
+     * Returns the sparse map of a piece: one extent for each part, and an empty extent at the end, from which tar takes
+     * the size.
+     */
     private static String sparseMap(Piece piece) {
         StringBuilder map = new StringBuilder().append(piece.parts().size() + 1).append('\n');
         for (long part : piece.parts()) {
@@ -112,7 +118,7 @@ final class Tar {
                         .toPlainString();
     }
 
-    /** The length with which a record begins counts its own digits. */
+    /** Appends a pax record. The length at its start includes the digits of that length. */
     private static void record(StringBuilder records, String key, String value) {
         int rest = key.length() + value.length() + 3;
         int length = rest + digits(rest + digits(rest));
@@ -131,7 +137,7 @@ final class Tar {
 
     private static byte[] header(String name, char type, int mode, int uid, int gid, long size, WallTime mtime) {
         byte[] header = new byte[RECORD];
-        // Cut off, a name such as "..x" could become "..".
+        // A long name is replaced, not truncated: a name such as "..x" could otherwise become "..".
         put(header, 0, name.length() <= NAME_BYTES ? name : "LongName");
         putOctal(header, 100, 7, mode);
         putOctal(header, 108, 7, Integer.toUnsignedLong(uid));
@@ -161,7 +167,7 @@ final class Tar {
         System.arraycopy(text.getBytes(ISO_8859_1), 0, into, at, text.length());
     }
 
-    /** What does not fit is in a pax record as well, and here the nearest value that does. */
+    /** Writes an octal field. A value that does not fit is clamped; a pax record holds the real value. */
     private static void putOctal(byte[] into, int at, int digits, long value) {
         long left = Math.clamp(value, 0, (1L << 3 * digits) - 1);
         for (int i = digits - 1; i >= 0; i--) {

@@ -3,20 +3,27 @@ package org.scoutfs.tape.cartridge;
 import java.util.List;
 import org.scoutfs.host.WallTime;
 
-/** One tape file behind the label, as its header and index describe it. Void members are included. */
+/**
+ * A tar file on a cartridge (any tape file after the label), as its header and index describe it. The members include
+ * void ones.
+ */
 public record TarFile(TarLocation place, String writer, WallTime written, List<Member> members) {
     public TarFile {
         members = List.copyOf(members);
     }
 
-    /** For the caller's records: a line with position and length, then the index. */
+    /** Returns the text that the caller stores: a line with position and length, followed by the index. */
     public String text(Label label) {
         Header header = new Header(place.labelling(), place.fileNumber(), place.id(), writer, written);
         return "scoutfs-place position=" + place.position() + " blocks=" + place.blocks() + "\n"
                 + new Index(header, members, 0).text(label);
     }
 
-    /** @throws IllegalArgumentException if the {@link #text} is damaged, or that of another archive */
+    /**
+     * Parses the result of {@link #text}.
+     *
+     * @throws IllegalArgumentException if the text is damaged, or belongs to another tar file
+     */
     public static TarFile parse(String text, long labelling, int fileNumber) {
         int end = text.indexOf('\n') + 1;
         Line first = new Line(text.substring(0, end).strip());

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Puts one archive into the ring. Its lists of sums belong to the hashing tasks until {@link #finish}. */
+/**
+ * Writes one tar file into a {@link BlockRing}. Until {@link #finish}, only the hashing tasks may use its lists of
+ * members and checksums.
+ */
 final class TarFileWriter {
     private static final int MAX_REASON_CHARS = 200;
 
-    /** What ends an extraction with tar. The first archive of each cartridge has it. */
+    /** The script that completes an extraction with plain tar. The first tar file of each cartridge contains it. */
     private static final String SCRIPT = "finish.sh";
 
     private final BlockRing ring;
@@ -40,12 +43,15 @@ final class TarFileWriter {
         }
     }
 
-    /** An estimate. */
+    /** Returns the estimated size of the index so far. */
     long indexBytes() {
         return indexBytes;
     }
 
-    /** If the source fails, the member is padded and void, and the transfer has the failure. */
+    /**
+     * Writes one piece as a member. If the source fails, the member is padded and made void, and the transfer keeps the
+     * failure.
+     */
     void add(Transfer transfer, Piece piece) throws IOException {
         ring.put(Tar.headers(piece));
         long offset = ring.offset();
@@ -85,8 +91,8 @@ final class TarFileWriter {
         ring.putZeros(Tar.END_BYTES);
         long blocks = Math.ceilDiv(ring.offset(), label.blockBytes());
         ring.endFile(filemark);
-        TarLocation place = new TarLocation(header.labelling(), header.fileNumber(), header.id(), position, blocks);
-        return new TarFile(place, header.writer(), header.written(), members);
+        TarLocation location = new TarLocation(header.labelling(), header.fileNumber(), header.id(), position, blocks);
+        return new TarFile(location, header.writer(), header.written(), members);
     }
 
     private boolean copyPart(Transfer transfer, Piece piece, long part) throws IOException {
@@ -98,7 +104,7 @@ final class TarFileWriter {
             try {
                 transfer.readFully(at, room);
             } catch (IOException e) {
-                // The block still has bytes of other users' files.
+                // The reused buffer still holds bytes of other users' files.
                 room.fill((byte) 0);
                 transfer.failure = e;
                 return false;

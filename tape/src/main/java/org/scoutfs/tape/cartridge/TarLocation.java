@@ -1,11 +1,13 @@
 package org.scoutfs.tape.cartridge;
 
 /**
- * Which archive, and where. The caller keeps it to read the archive, and that of the last one to append behind it.
+ * Identifies a tar file and says where it is on its cartridge. The caller keeps it to read the tar file, or to append
+ * after the last one.
  *
- * @param fileNumber counted from the label at 0
- * @param id random; tells the archive from another that had the same number
- * @param position of its first block, a shortcut only; {@link #UNKNOWN} if the drive reported none
+ * @param fileNumber the number of the tape file; the label is 0
+ * @param id a random number that distinguishes the tar file from an earlier one with the same file number
+ * @param position the tape position of its first block, used only as a shortcut; {@link #UNKNOWN} if the drive reported
+ *     none
  * @param blocks its length, without the filemark
  */
 public record TarLocation(long labelling, int fileNumber, long id, long position, long blocks) {
@@ -13,7 +15,8 @@ public record TarLocation(long labelling, int fileNumber, long id, long position
 
     public TarLocation {
         if (fileNumber < 0) {
-            throw new IllegalArgumentException("tape file " + fileNumber + "; they are counted from 0");
+            throw new IllegalArgumentException(
+                    "there is no tape file " + fileNumber + "; tape files are counted from 0");
         }
     }
 }

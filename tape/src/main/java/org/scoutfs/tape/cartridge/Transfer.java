@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A file on its way to tape: how far it is, and its sums so far. It can go from one full cartridge to the next. */
+/**
+ * A file that is being written to tape: its progress and its checksums so far. A transfer can continue from a full
+ * cartridge on the next one.
+ */
 public final class Transfer {
     final SourceFile file;
     final Contents contents;
@@ -15,20 +18,22 @@ public final class Transfer {
     int nextPiece;
     long nextOffset;
 
-    /** Of the pieces so far. */
+    /** The part size of the pieces written so far. */
     int partBytes;
 
-    /** Whether all that was written of it is confirmed, and more is to come. */
+    /**
+     * Whether the transfer may be added to an appender: everything written so far is confirmed, and more is to come.
+     */
     boolean waiting = true;
 
     @Nullable
     IOException failure;
 
-    /** Null until the first piece is begun. */
+    /** The address of the first piece; null until that piece is begun. */
     @Nullable
     Address origin;
 
-    /** The one piece that is copied; null if it is a whole file. */
+    /** The single member that this transfer copies; null if it writes a whole file. */
     private final @Nullable Member copied;
 
     public Transfer(SourceFile file, Contents contents) {
@@ -43,10 +48,10 @@ public final class Transfer {
     }
 
     /**
-     * Copies one member as it is, with the same parts.
+     * Returns a transfer that copies one member unchanged, with the same parts.
      *
-     * @param address where it is now
-     * @param contents gives only bytes that were compared with the sums of the member
+     * @param address the current address of the member
+     * @param contents must return only bytes that were verified against the member's checksums
      */
     public static Transfer copyOf(Member member, Address address, Contents contents) {
         Transfer transfer = new Transfer(member.file(), contents, member);
@@ -55,12 +60,12 @@ public final class Transfer {
     }
 
     /**
-     * Goes on after a failure or a restart. The state of a SHA-256 cannot be stored, so this reads from the source what
-     * is on tape already.
+     * Resumes a transfer after a failure or a restart. The state of a SHA-256 cannot be stored, so the bytes that are
+     * already on tape are read from the source again.
      *
-     * @param confirmed the first pieces of the file, in order, without the last
-     * @param first where the first of them is
-     * @throws IOException if the source does not have their bytes; begin the file anew
+     * @param confirmed the first pieces of the file, in order; the file's last piece must not be among them
+     * @param first the address of the first piece
+     * @throws IOException if the source no longer has the same bytes; the file must then be written from its start
      */
     public static Transfer resume(Contents contents, List<Member> confirmed, Address first) throws IOException {
         Transfer transfer = new Transfer(confirmed.getFirst().file(), contents);
@@ -81,7 +86,7 @@ public final class Transfer {
         return transfer;
     }
 
-    /** Why the source has failed, if it has. */
+    /** Returns the failure of the source, if there was one. */
     public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -102,7 +107,7 @@ public final class Transfer {
         return copied != null || piece.isLast();
     }
 
-    /** The plain sum, after the last piece; null if there is none. */
+    /** Returns the plain checksum of the whole file after its last piece, or null if none is computed. */
     @Nullable
     String endFile(long size) {
         return copied == null ? sums.endFile(size) : copied.sha256();
@@ -133,8 +138,8 @@ public final class Transfer {
         sums.beginPart(part.number() * partBytes);
         sums.add(buffer);
         if (!sums.endPart().equals(part.sha256())) {
-            throw new IOException(
-                    "part " + part.number() + " of " + file.path() + " is not what is on tape; write the file anew");
+            throw new IOException("part " + part.number() + " of " + file.path()
+                    + " is not what is on tape; write the file again from its start");
         }
     }
 }

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.scoutfs.tape.device.TapeException.Kind;
 
 /**
- * Data from a device, of which no length is trusted.
+ * The data that a device has returned. Every access is checked, because lengths from a device are not trusted.
  *
- * @param where device and command
+ * @param where the device and the command, for error messages
  */
 record Answer(String where, byte[] bytes) {
     int length() {
@@ -26,7 +26,7 @@ record Answer(String where, byte[] bytes) {
         return (int) number(offset, 3);
     }
 
-    /** Big-endian, and not negative. */
+    /** Returns an unsigned big-endian number. Throws if it does not fit into a positive long. */
     long number(int offset, int lengthBytes) throws TapeException {
         require(offset + lengthBytes);
         long value = 0;
@@ -39,7 +39,7 @@ record Answer(String where, byte[] bytes) {
         return value;
     }
 
-    /** Without padding, and with {@code ?} for what is not printable ASCII. */
+    /** Returns a text field without its padding, with {@code ?} for bytes that are not printable ASCII. */
     String text(int offset, int lengthBytes) throws TapeException {
         byte[] text = part(offset, lengthBytes).bytes;
         for (int i = 0; i < text.length; i++) {

@@ -12,22 +12,27 @@ import org.scoutfs.tape.device.Command.Cdb;
 import org.scoutfs.tape.device.TapeException.Kind;
 import org.scoutfs.tape.scsi.ScsiDevice;
 
-/** The robot of a library. It keeps no inventory: operators move cartridges, too. */
+/** The robot of a library. This class caches no inventory, because operators move cartridges too. */
 public final class Changer implements Closeable {
     private static final int ADDRESS_PAGE = 0x1d;
     private static final int MODE_BYTES = 252;
     private static final int STATUS_BYTES = 64 * 1024;
 
-    /** Large libraries limit the elements of one request. After a refusal half as many are asked for. */
+    /**
+     * The maximum number of elements in one request, which large libraries limit. After a refusal, half as many are
+     * requested.
+     */
     private static final int MAX_PAGE_ELEMENTS = 256;
 
     private static final int MIN_PAGE_ELEMENTS = 16;
-    /** A library scans all its slots after its door was open. */
+    /** How long to wait for the library to become ready. It scans all its slots after its door was open. */
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(30);
 
     private record Range(Element.Type type, int first, int count) {}
 
-    /** What READ ELEMENT STATUS is asked for. Some libraries refuse barcodes and identifiers together. */
+    /**
+     * The details that READ ELEMENT STATUS asks for. Some libraries refuse to return barcodes and identifiers together.
+     */
     private enum Detail {
         NONE,
         BARCODES,
@@ -36,7 +41,7 @@ public final class Changer implements Closeable {
 
     private final Unit unit;
 
-    /** Sends nothing. Closing the changer closes the device. */
+    /** Sends no command. Closing the changer closes the device. */
     public Changer(ScsiDevice device, HostClock clock) {
         this.unit = new Unit(device, clock, _ -> {});
     }
@@ -54,7 +59,11 @@ public final class Changer implements Closeable {
         awaitReady(() -> false);
     }
 
-    /** @param cancel polled each second; ends the wait with an InterruptedIOException */
+    /**
+     * Waits while the library starts or scans its slots.
+     *
+     * @param cancel polled each second; true ends the wait with an InterruptedIOException
+     */
     public void awaitReady(BooleanSupplier cancel) throws IOException {
         long start = unit.clock.nanoTime();
         while (true) {
@@ -70,7 +79,7 @@ public final class Changer implements Closeable {
         }
     }
 
-    /** As {@link #awaitReady} without waiting. */
+    /** Throws unless the library is ready now. Unlike {@link #awaitReady}, it does not wait. */
     public void checkReady() throws IOException {
         for (int attentions = 0; ; attentions++) {
             try {
@@ -84,7 +93,7 @@ public final class Changer implements Closeable {
         }
     }
 
-    /** All elements, by type and address, once the library is ready. */
+    /** Waits until the library is ready, and returns all its elements, sorted by type and address. */
     public List<Element> elements() throws IOException {
         awaitReady();
         List<Element> elements = new ArrayList<>();
@@ -106,14 +115,16 @@ public final class Changer implements Closeable {
         return List.copyOf(elements);
     }
 
-    /** Reads one element again. It keeps its identifier. */
+    /** Reads the status of one element again. The result keeps the element's identifier. */
     public Element reread(Element element) throws IOException {
         return read(new Range(element.type(), element.address(), 1), Detail.BARCODES)
                 .getFirst()
                 .withIdentifier(element.identifier());
     }
 
-    /** The element that is this drive; empty unless exactly one has its serial number. */
+    /**
+     * Returns the element that stands for a drive, or nothing unless exactly one element has the drive's serial number.
+     */
     public static Optional<Element> elementOf(Identity drive, List<Element> elements) {
         List<Element> matches =
                 elements.stream().filter(element -> element.isDrive(drive)).toList();
@@ -121,14 +132,15 @@ public final class Changer implements Closeable {
     }
 
     /**
-     * Moves a cartridge between two addresses. Unload a drive before taking from it.
+     * Moves a cartridge between two addresses. Unload a drive before taking a cartridge from it. After any failure,
+     * read the elements again.
      *
-     * @throws TapeException with {@link Kind#POSITION_LOST} if the library was opened or reset since {@link #elements}:
-     *     nothing has moved, and another cartridge may be there. After any failure, read the elements again.
+     * @throws TapeException with {@link Kind#POSITION_LOST} if the library was opened or reset since {@link #elements}.
+     *     Nothing has moved then, and another cartridge may be at the address.
      */
     public void move(int from, int to) throws IOException {
         if ((from | to) >>> 16 != 0) {
-            throw new IllegalArgumentException("element addresses " + from + " and " + to);
+            throw new IllegalArgumentException("invalid element addresses " + from + " and " + to);
         }
         int robot = ranges().stream()
                 .filter(range -> range.type() == Element.Type.ROBOT)
@@ -138,7 +150,10 @@ public final class Changer implements Closeable {
         unit.run(Command.MOVE_MEDIUM.cdb().with(2, 2, robot).with(4, 2, from).with(6, 2, to));
     }
 
-    /** The flags that are set, which reading clears; empty if the library has no TapeAlert. */
+    /**
+     * Reads and thereby clears the TapeAlert flags that are set. Returns nothing if the library does not support
+     * TapeAlert.
+     */
     public Optional<List<TapeAlert>> alerts() throws IOException {
         return TapeAlert.read(unit, Identity.Type.CHANGER);
     }
@@ -148,7 +163,10 @@ public final class Changer implements Closeable {
         unit.device.close();
     }
 
-    /** Those that are not empty, from the mode page that has a first address and a count for each type. */
+    /**
+     * Returns the address range of each element type that the library has, from the mode page with the element
+     * addresses.
+     */
     private List<Range> ranges() throws IOException {
         Cdb withoutDescriptors = Command.MODE_SENSE.cdb().with(1, 1, 0x08);
         Answer mode = unit.query(withoutDescriptors.with(2, 1, ADDRESS_PAGE).with(4, 1, MODE_BYTES), MODE_BYTES);

@@ -3,11 +3,11 @@ package org.scoutfs.tape.device;
 import java.time.Duration;
 
 /**
- * The commands that are sent, with their timeouts.
+ * The SCSI commands that are sent to drives and changers, with their timeouts.
  *
- * <p>A timeout makes the kernel reset the device, so each is above the longest error recovery that IBM's LTFS allows an
- * LTO-9 drive. The first load of an LTO-9 cartridge calibrates it for up to two hours, and a library may answer a move
- * only after that.
+ * <p>A timeout makes the kernel reset the device, so each timeout is longer than the longest error recovery that IBM's
+ * LTFS allows an LTO-9 drive. The first load of an LTO-9 cartridge calibrates it for up to two hours, and a library may
+ * answer a move only after that.
  */
 enum Command {
     TEST_UNIT_READY(0x00, 6, 5),
@@ -40,7 +40,7 @@ enum Command {
         this.timeout = Duration.ofMinutes(timeoutMinutes);
     }
 
-    /** With all fields 0. */
+    /** Returns a command descriptor block with this opcode and all other fields 0. */
     Cdb cdb() {
         return new Cdb(this, new byte[cdbBytes]).with(0, 1, opcode);
     }

@@ -8,12 +8,12 @@ import org.scoutfs.tape.device.TapeException.Kind;
 import org.scoutfs.tape.scsi.ScsiDevice;
 
 /**
- * What a drive or changer says of itself now. Nothing moves for it, but TapeAlert flags and unit attentions are
- * cleared.
+ * The current status of a drive or changer. Asking for it moves nothing, but clears TapeAlert flags and unit
+ * attentions.
  *
  * @param problem empty unless the state is {@link State#FAILED}
  * @param alerts null if the device has no TapeAlert, or was not asked
- * @param elements of a changer that is ready
+ * @param elements the elements of a changer that is ready; otherwise empty
  */
 public record DeviceStatus(
         String name,
@@ -24,7 +24,7 @@ public record DeviceStatus(
         Drive.@Nullable Capacity capacity,
         @Nullable List<TapeAlert> alerts,
         List<Element> elements) {
-    /** For a drive, ready means that a cartridge is loaded. */
+    /** The state of a device. A drive is ready when a cartridge is loaded. */
     public enum State {
         READY,
         EMPTY,
@@ -32,12 +32,12 @@ public record DeviceStatus(
         FAILED
     }
 
-    /** Of a device that could not be asked. */
+    /** Returns the status of a device that could not be queried. */
     public static DeviceStatus failed(String name, String problem) {
         return new DeviceStatus(name, null, State.FAILED, problem, false, null, null, List.of());
     }
 
-    /** Does not wait for a device that is not ready. */
+    /** Queries the status of a device. Does not wait for a device that is not ready. */
     public static DeviceStatus of(ScsiDevice device, HostClock clock) {
         Drive drive = new Drive(device, clock);
         Identity identity;
@@ -53,7 +53,10 @@ public record DeviceStatus(
         };
     }
 
-    /** Keeps what was learned before a failure, and asks for TapeAlert also after one: it may say why. */
+    /**
+     * Collects the status of one device. It keeps what was learned before a failure, and reads TapeAlert even after a
+     * failure, because the flags may explain it.
+     */
     private static final class Survey {
         private interface Step {
             void run() throws IOException;

@@ -16,11 +16,11 @@ import org.scoutfs.tape.scsi.ScsiDevice.Direction;
 import org.scoutfs.tape.scsi.Sense;
 
 /**
- * A tape drive, with blocks of variable length in the first partition.
+ * A tape drive, used with blocks of variable length in the first partition.
  *
  * <p>Begin with {@link #awaitReady} or {@link #load}, then {@link #useVariableBlocks}, then {@link #rewind}.
  *
- * <p>A drive that was reset stands at the beginning of the tape, and a write there destroys all of it. So at first, and
+ * <p>A drive that was reset is at the beginning of the tape, and a write there destroys all data. So at first, and
  * after any failure that may have moved the tape or lost buffered data, reading, writing and relative moves fail with
  * {@link Kind#POSITION_LOST} until {@link #rewind}, {@link #locate}, {@link #spaceToEnd} or {@link #load} has
  * succeeded. After such a failure the caller must also check that the cartridge is still the same.
@@ -29,17 +29,21 @@ public final class Drive implements Closeable {
     /** What {@link #read} returns at a filemark. */
     public static final int FILEMARK = 0;
 
-    /** {@link Position#file} if the drive does not count files. */
+    /** The value of {@link Position#file} if the drive does not count files. */
     public static final long UNKNOWN = -1;
 
     /** How a write succeeded. */
     public enum Written {
         OK,
-        /** It is written, and the cartridge is nearly full: finish soon. */
+        /** The data is written, but the cartridge is nearly full, so the caller should finish soon. */
         EARLY_WARNING
     }
 
-    /** @param maxBytes the lesser of what drive and adapter allow */
+    /**
+     * The allowed block sizes.
+     *
+     * @param maxBytes the lesser of what drive and adapter allow
+     */
     public record BlockLimits(int minBytes, int maxBytes) {}
 
     /**
@@ -50,7 +54,7 @@ public final class Drive implements Closeable {
      */
     public record Position(long block, long file) {}
 
-    /** Of the loaded cartridge, without compression. */
+    /** The capacity of the loaded cartridge, without compression. */
     public record Capacity(long remainingBytes, long totalBytes) {}
 
     private static final int MAX_BLOCK_BYTES = 0xff_ffff;
@@ -63,10 +67,10 @@ public final class Drive implements Closeable {
 
     private final Unit unit;
     private boolean positioned;
-    /** Whether the drive has accepted writes that may still be in its buffer alone. */
+    /** Whether the drive has accepted writes that may be only in its buffer, and not yet on the tape. */
     private boolean buffered;
 
-    /** Sends nothing. Closing the drive closes the device. */
+    /** Sends no command. Closing the drive closes the device. */
     public Drive(ScsiDevice device, HostClock clock) {
         this.unit = new Unit(device, clock, this::failed);
     }
@@ -79,22 +83,26 @@ public final class Drive implements Closeable {
         return Identity.of(unit);
     }
 
-    /** As {@link #awaitReady(Duration)}, failing at once if the drive is empty. */
+    /** Waits like {@link #awaitReady(Duration)}, but fails at once if the drive is empty. */
     public void awaitReady() throws IOException {
         awaitReady(Duration.ZERO);
     }
 
     /**
      * Waits while the drive loads or calibrates a cartridge. Afterwards the position is unknown and the cartridge may
-     * be another: resets and changes are reported only if they may have lost writes.
+     * be a different one, because resets and cartridge changes are reported only if they may have lost writes.
      *
-     * @param forCartridge how long the drive may say that it is empty, as it does for a moment after a move
+     * @param forCartridge how long the drive may report that it is empty, as it does for a moment after a move
      */
     public void awaitReady(Duration forCartridge) throws IOException {
         awaitReady(forCartridge, () -> false);
     }
 
-    /** @param cancel polled each second; ends the wait with an InterruptedIOException */
+    /**
+     * Waits like {@link #awaitReady(Duration)}, and can be cancelled.
+     *
+     * @param cancel polled each second; true ends the wait with an InterruptedIOException
+     */
     public void awaitReady(Duration forCartridge, BooleanSupplier cancel) throws IOException {
         long start = unit.clock.nanoTime();
         while (true) {
@@ -113,12 +121,12 @@ public final class Drive implements Closeable {
         }
     }
 
-    /** As {@link #awaitReady()} without waiting. */
+    /** Throws unless the drive is ready now. Like {@link #awaitReady()}, but does not wait. */
     public void checkReady() throws IOException {
         runPastAttentions(Command.TEST_UNIT_READY.cdb());
     }
 
-    /** Threads a cartridge that is in the drive, and goes to its beginning. Otherwise as {@link #awaitReady()}. */
+    /** Threads the cartridge that is in the drive, waits like {@link #awaitReady()}, and rewinds. */
     public void load() throws IOException {
         try {
             runPastAttentions(Command.LOAD_UNLOAD.cdb().with(4, 1, 1));
@@ -146,7 +154,10 @@ public final class Drive implements Closeable {
         return new BlockLimits(Math.max(1, limits.u16(4)), Math.min(max, unit.device.maxTransferBytes()));
     }
 
-    /** Selects blocks of variable length and buffered writes, unless the drive has both. A reset may undo it. */
+    /**
+     * Selects blocks of variable length and buffered writes, unless both are already set. A reset may undo these
+     * settings.
+     */
     public void useVariableBlocks() throws IOException {
         Answer mode = mode();
         boolean described = mode.u8(3) >= 8;
@@ -156,7 +167,7 @@ public final class Drive implements Closeable {
         byte[] wanted = new byte[MODE_BYTES];
         wanted[2] = 0x10; // buffered
         wanted[3] = 8; // one block descriptor, whose block length is 0
-        wanted[4] = (byte) (described ? mode.u8(4) : 0); // the density stays
+        wanted[4] = (byte) (described ? mode.u8(4) : 0); // keeps the density
         unit.run(
                 Command.MODE_SELECT.cdb().with(1, 1, 0x10).with(4, 1, MODE_BYTES),
                 Direction.TO_DEVICE,
@@ -167,7 +178,10 @@ public final class Drive implements Closeable {
         return (mode().u8(2) & 0x80) != 0;
     }
 
-    /** Whether the cartridge has several partitions, as one of LTFS has. The first is then a small one. */
+    /**
+     * Returns whether the cartridge has several partitions, as an LTFS cartridge does. The first partition is then
+     * small.
+     */
     public boolean isPartitioned() throws IOException {
         Optional<Answer> mode = unit.queryIfSupported(
                 Command.MODE_SENSE.cdb().with(2, 1, PARTITION_PAGE).with(4, 1, PAGE_BYTES), PAGE_BYTES);
@@ -181,35 +195,38 @@ public final class Drive implements Closeable {
                 && answer.u8(page + 3) > 0;
     }
 
-    /** Destroys all on the cartridge, and leaves it with one partition. */
+    /** Erases all data on the cartridge, and leaves it with one partition. */
     public void format() throws IOException {
         rewind();
         goTo(Command.FORMAT_MEDIUM.cdb());
     }
 
-    /** Writes one block, which is safe only after {@link #writeFilemark} or {@link #flush}. All behind it is gone. */
+    /**
+     * Writes one block, which is safely on tape only after {@link #writeFilemark} or {@link #flush}. Any data after
+     * this position is lost.
+     */
     public Written write(MemorySegment block) throws IOException {
         Done done = move(Command.WRITE.cdb().with(2, 3, lengthOf(block)), Direction.TO_DEVICE, block);
         buffered = true;
         Written written = written(Command.WRITE, done.sense());
-        // Adapters do not agree on the count of a command that ends with sense data.
+        // The byte count is checked only without sense data, because adapters disagree about it otherwise.
         if (written == Written.OK && done.transferredBytes() != block.byteSize()) {
             throw lost(Kind.BAD_ANSWER, Command.WRITE, done.transferredBytes() + " of " + block.byteSize() + " bytes");
         }
         return written;
     }
 
-    /** Writes a filemark. On return it is on the tape, with all before it. */
+    /** Writes a filemark. On return, the filemark and all earlier data are on the tape. */
     public Written writeFilemark() throws IOException {
         return writeFilemarks(1, false);
     }
 
-    /** Writes a filemark without stopping the tape. It is no safer than a block. */
+    /** Writes a filemark without stopping the tape. Like a block, it may stay in the drive's buffer. */
     public Written writeFilemarkImmediate() throws IOException {
         return writeFilemarks(1, true);
     }
 
-    /** On return, all that was written is on the tape. */
+    /** Flushes the drive's buffer. On return, everything that was written is on the tape. */
     public Written flush() throws IOException {
         return writeFilemarks(0, false);
     }
@@ -217,7 +234,7 @@ public final class Drive implements Closeable {
     /**
      * Reads the next block.
      *
-     * @return its length, or {@link #FILEMARK}, behind which the tape then stands
+     * @return its length, or {@link #FILEMARK}; the tape is then positioned after that filemark
      * @throws TapeException also for {@link Kind#END_OF_DATA} and {@link Kind#BLOCK_TOO_LONG}
      */
     public int read(MemorySegment buffer) throws IOException {
@@ -231,7 +248,7 @@ public final class Drive implements Closeable {
         if (length > asked) {
             throw unit.failure(Kind.BLOCK_TOO_LONG, Command.READ, length + " bytes, expected at most " + asked);
         }
-        // Without a length or a recovered error, the flag for the end says that nothing was read.
+        // Unless it comes with a length or a recovered error, the end-of-medium flag means that nothing was read.
         boolean ended = sense.endOfMedium() && sense.key() == Sense.Key.NO_SENSE && !sense.wrongLength();
         if (ended || sense.wrongLength() != (sense.residue() != 0) || length <= 0 || done.transferredBytes() < length) {
             throw lost(
@@ -247,7 +264,8 @@ public final class Drive implements Closeable {
     }
 
     /**
-     * Passes filemarks. Forwards the tape then stands behind the last of them, backwards before it.
+     * Moves over a number of filemarks, backwards if it is negative. The tape stops just after the last of them when
+     * moving forwards, and just before it when moving backwards.
      *
      * @throws TapeException also for {@link Kind#END_OF_DATA} and {@link Kind#BEGINNING_OF_MEDIUM}
      */
@@ -266,12 +284,12 @@ public final class Drive implements Closeable {
         }
     }
 
-    /** Goes behind all that is recorded. */
+    /** Moves to the end of the recorded data. */
     public void spaceToEnd() throws IOException {
         goTo(Command.SPACE.cdb().with(1, 1, SPACE_END_OF_DATA));
     }
 
-    /** Empty if the drive cannot say. */
+    /** Returns the current tape position, or nothing if the drive cannot report it. */
     public Optional<Position> position() throws IOException {
         Optional<Answer> longForm =
                 unit.queryIfSupported(Command.READ_POSITION.cdb().with(1, 1, 6), 32);
@@ -293,21 +311,21 @@ public final class Drive implements Closeable {
     }
 
     /**
-     * Goes to a {@link Position#block}.
+     * Moves to a {@link Position#block}.
      *
-     * @return false if the drive cannot do that; the tape has not moved then
+     * @return false if the drive does not support that; the tape has then not moved
      * @throws TapeException also for {@link Kind#END_OF_DATA}
      */
     public boolean locate(long block) throws IOException {
         if (block < 0) {
-            throw new IllegalArgumentException("block " + block);
+            throw new IllegalArgumentException("negative block number " + block);
         }
         return goToIfSupported(Command.LOCATE_16.cdb().with(4, 8, block))
                 || block <= 0xffff_ffffL
                         && goToIfSupported(Command.LOCATE_10.cdb().with(3, 4, block));
     }
 
-    /** An estimate; empty if the drive gives none. */
+    /** Returns the drive's estimate of the cartridge's capacity, or nothing if the drive gives none. */
     public Optional<Capacity> capacity() throws IOException {
         return LogPage.read(unit, LogPage.TAPE_CAPACITY).flatMap(mebibytes -> {
             long remaining = mebibytes.getOrDefault(1, -1L);
@@ -318,7 +336,10 @@ public final class Drive implements Closeable {
         });
     }
 
-    /** The flags that are set, which reading clears; empty if the drive has no TapeAlert. */
+    /**
+     * Reads and thereby clears the TapeAlert flags that are set. Returns nothing if the drive does not support
+     * TapeAlert.
+     */
     public Optional<List<TapeAlert>> alerts() throws IOException {
         return TapeAlert.read(unit, Identity.Type.DRIVE);
     }
@@ -328,13 +349,13 @@ public final class Drive implements Closeable {
         return unit.recoveredErrors();
     }
 
-    /** Neither writes a filemark nor moves the tape. */
+    /** Closes the device without writing a filemark or moving the tape. */
     @Override
     public void close() throws IOException {
         unit.device.close();
     }
 
-    /** The header and the block descriptor, without a page. */
+    /** Returns the mode parameter header and the block descriptor, without any mode page. */
     private Answer mode() throws IOException {
         return unit.query(Command.MODE_SENSE.cdb().with(4, 1, MODE_BYTES), MODE_BYTES);
     }
@@ -353,7 +374,7 @@ public final class Drive implements Closeable {
         return sense.endOfMedium() ? Written.EARLY_WARNING : Written.OK;
     }
 
-    /** A command whose effect depends on where the tape stands. */
+    /** Runs a command whose effect depends on the tape position. Fails without sending it if that position is lost. */
     private Done move(Cdb cdb, Direction direction, MemorySegment data) throws IOException {
         if (!positioned) {
             throw unit.failure(Kind.POSITION_LOST, cdb.command(), "not sent");
@@ -363,14 +384,16 @@ public final class Drive implements Closeable {
         } catch (TapeException e) {
             boolean writes = cdb.command() == Command.WRITE || cdb.command() == Command.WRITE_FILEMARKS;
             if (writes) {
-                // Otherwise a filemark could confirm a file that lacks a block.
+                // The position counts as lost. Otherwise a later filemark could confirm a file that lacks a block.
                 positioned = false;
             }
             throw e;
         }
     }
 
-    /** A command that ends at a known place wherever it begins. Drives write their buffer first. */
+    /**
+     * Runs a command that ends at a known tape position, wherever it begins. Drives write their buffer to tape first.
+     */
     private void goTo(Cdb cdb) throws IOException {
         unit.run(cdb);
         positioned = true;
@@ -409,14 +432,14 @@ public final class Drive implements Closeable {
 
     private void requireFirstPartition(long partition) throws TapeException {
         if (partition != 0) {
-            throw lost(Kind.WRONG_MEDIUM, Command.READ_POSITION, "the tape stands in partition " + partition);
+            throw lost(Kind.WRONG_MEDIUM, Command.READ_POSITION, "the tape is in partition " + partition);
         }
     }
 
     private void failed(TapeException e) {
         if (e.kind() != Kind.REFUSED && e.kind() != Kind.END_OF_DATA) {
             positioned = false;
-            // The caller learns of it by this exception.
+            // This exception reports the possible loss of the buffered writes to the caller.
             buffered = false;
         }
     }

@@ -23,7 +23,10 @@ final class ElementStatus {
 
     private ElementStatus() {}
 
-    /** The elements whose descriptors are complete: an answer ends where the buffer does. */
+    /**
+     * Returns the elements whose descriptors are complete. The last one may be cut off, because an answer ends where
+     * the buffer does.
+     */
     static List<Element> parse(Answer answer, Element.Type type) throws TapeException {
         List<Element> elements = new ArrayList<>();
         int end = Math.min(answer.length(), HEADER_BYTES + answer.u24(5));

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * What a device says of itself (INQUIRY). All text is printable ASCII.
+ * The identity that a device reports (INQUIRY). All text is printable ASCII.
  *
- * @param serial empty if the device has none
+ * @param serial empty if the device has no serial number
  */
 public record Identity(Type type, String vendor, String product, String revision, String serial) {
     /** The peripheral device types that matter here. */

@@ -22,7 +22,10 @@ final class LogPage {
 
     private LogPage() {}
 
-    /** The values by parameter code, in order; empty if the device does not have this page. */
+    /**
+     * Reads a log page, and returns its values sorted by parameter code. Returns nothing if the device does not have
+     * this page.
+     */
     static Optional<Map<Integer, Long>> read(Unit unit, int code) throws IOException {
         Optional<Answer> answer = unit.queryIfSupported(
                 Command.LOG_SENSE.cdb().with(2, 1, CUMULATIVE_VALUES | code).with(7, 2, MAX_BYTES), MAX_BYTES);

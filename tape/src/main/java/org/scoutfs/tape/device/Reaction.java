@@ -1,6 +1,6 @@
 package org.scoutfs.tape.device;
 
-/** What a failure of a command asks for. {@link SenseTable} gives it for each sense code. */
+/** How a caller should react to a failed command. {@link SenseTable} gives the reaction for each sense code. */
 public enum Reaction {
     /** The device has not begun the command, and nothing that matters has changed: send it again. */
     REPEAT,
@@ -8,10 +8,13 @@ public enum Reaction {
     WAIT,
     /** The drive is probably at fault. */
     DRIVE,
-    /** The cartridge is probably at fault. A dirty drive gives the same answers, so a second drive settles that. */
+    /** The cartridge is probably at fault. A dirty drive gives the same answers, so a second drive has to decide. */
     CARTRIDGE,
-    /** Neither of them is at fault, and nothing works until something outside is back. */
+    /**
+     * Neither drive nor cartridge is at fault. Nothing works until something outside, such as a key server, is
+     * available again.
+     */
     OUTAGE,
-    /** It is an answer that callers go on from, such as the end of data or a reset. */
+    /** A normal outcome that callers handle themselves, such as the end of data or a reset. */
     NONE
 }

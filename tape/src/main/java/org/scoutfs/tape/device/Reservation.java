@@ -10,13 +10,16 @@ import org.scoutfs.tape.scsi.ScsiDevice.Direction;
 
 /**
  * The exclusive persistent reservation of a drive, which keeps all other hosts and ports from moving its tape. It
- * belongs to the path through which it was taken, and outlives the process. A drive without reservations is used all
- * the same.
+ * belongs to the path through which it was taken, and outlives the process. A drive that does not support reservations
+ * is used without one.
  *
- * <p>These commands consume the drive's report of a reset, so its position is unknown afterwards.
+ * <p>These commands consume the drive's report of a reset, so the tape position is unknown afterwards.
  */
 public final class Reservation {
-    /** "ScoutFS" in ASCII. All our hosts use it, so one can take over from another, and from no other software. */
+    /**
+     * The reservation key: "ScoutFS" in ASCII. All ScoutFS hosts use it, so one can take over from another, but not
+     * from other software.
+     */
     private static final long KEY = 0x53636f7574465300L;
 
     private static final int RESERVE = 1;
@@ -33,15 +36,16 @@ public final class Reservation {
     }
 
     /**
-     * Takes it, or confirms it. Returns false if the drive has no reservations.
+     * Takes the reservation, or confirms that this path has it. Returns false if the drive does not support
+     * reservations.
      *
-     * @throws TapeException with {@link Kind#RESERVED} if another path has it
+     * @throws TapeException with {@link Kind#RESERVED} if another path has the reservation
      */
     public boolean take() throws IOException {
         return take(false);
     }
 
-    /** As {@link #take}, also from another host of ours, whose next command then fails. */
+    /** Takes the reservation like {@link #take}, even from another ScoutFS host, whose next command then fails. */
     public boolean takeOver() throws IOException {
         return take(true);
     }
@@ -66,13 +70,13 @@ public final class Reservation {
         }
     }
 
-    /** A failure leaves the reservation with this path, where the next process finds it. */
+    /** Ends the reservation. If that fails, the reservation stays with this path, where the next process finds it. */
     public void release() {
         try {
             send(RELEASE, KEY, 0);
             send(REGISTER, 0, 0);
         } catch (IOException _) {
-            // Another host can still take it over.
+            // Another host can still take the reservation over.
         }
     }
 

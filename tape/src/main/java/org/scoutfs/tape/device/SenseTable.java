@@ -5,9 +5,9 @@ import org.scoutfs.tape.device.TapeException.Kind;
 import org.scoutfs.tape.scsi.Sense;
 
 /**
- * What each sense code means. The codes are those of the LTO references of IBM, HP and Seagate, of Oracle's for the
- * SL150, and of IBM's LTFS for encryption. A pattern is {@code KEY/ASC/ASCQ} or a beginning of that, and the first row
- * that matches counts.
+ * Maps sense codes to their meanings. The codes come from the LTO references of IBM, HP and Seagate, from Oracle's
+ * reference for the SL150, and, for encryption, from IBM's LTFS. A pattern is {@code KEY/ASC/ASCQ} or a prefix of that,
+ * and the first matching row applies.
  */
 final class SenseTable {
     /** What a sense code means. */
@@ -16,7 +16,7 @@ final class SenseTable {
     private record Row(List<String> patterns, Meaning meaning) {}
 
     private static final List<Row> ROWS = List.of(
-            // Logs, the clock, keys of encryption or the list of units have changed, or a TapeAlert flag was set.
+            // Logs, the clock, encryption keys or the list of units have changed, or a TapeAlert flag was set.
             row(
                     "6/2A/02 6/2A/0D 6/2A/10 6/2A/11 6/2A/12 6/2A/13 6/3F/0E 6/5B 6/5D 6/EE/18 6/EE/19",
                     Kind.POSITION_LOST,
@@ -33,7 +33,7 @@ final class SenseTable {
             // A cleaning has failed.
             row("2/30/07 3/30/07", Kind.FAILED, Reaction.DRIVE),
             row("2/30 3/30 5/30 7/30/00 7/30/05 8/30", Kind.WRONG_MEDIUM, Reaction.CARTRIDGE),
-            // With the key 4 the same code blames the drive.
+            // With sense key 4, the same codes blame the drive.
             row("2/53/00 3/53/00 3/53/04", Kind.LOAD_FAILED, Reaction.CARTRIDGE),
             row("2", Kind.NOT_READY, Reaction.DRIVE),
             row("3", Kind.MEDIUM_ERROR, Reaction.CARTRIDGE),
@@ -57,14 +57,14 @@ final class SenseTable {
                 .map(Row::meaning)
                 .findFirst()
                 .orElse(new Meaning(Kind.FAILED, Reaction.DRIVE));
-        // A deferred error must not pass for one of the outcomes that callers expect and go on from.
+        // A deferred error must not be mistaken for one of the normal outcomes that callers handle themselves.
         return switch (meaning.kind) {
             case MEDIUM_ERROR, END_OF_MEDIUM, NO_KEY -> meaning;
             default -> sense.deferred() ? new Meaning(Kind.POSITION_LOST, Reaction.NONE) : meaning;
         };
     }
 
-    /** For a failure without sense data. */
+    /** Returns the meaning of a failure that has no sense data. */
     static Meaning of(Kind kind) {
         return new Meaning(
                 kind,

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record TapeAlert(int flag, String text) {
     private static final String UNNAMED = "see the device's manual";
 
-    /** Empty if the device has no TapeAlert. */
+    /** Reads the flags that are set. Returns nothing if the device does not support TapeAlert. */
     static Optional<List<TapeAlert>> read(Unit unit, Identity.Type type) throws IOException {
         return LogPage.read(unit, LogPage.TAPE_ALERT)
                 .map(values -> values.entrySet().stream()

@@ -16,15 +16,18 @@ import org.scoutfs.tape.scsi.ScsiDevice.Direction;
 import org.scoutfs.tape.scsi.ScsiDevice.Result;
 import org.scoutfs.tape.scsi.Sense;
 
-/** What drives and changers share: sends commands, and makes a result or an exception of status and sense. */
+/**
+ * The code that drives and changers share: sends commands, and turns status and sense data into a result or an
+ * exception.
+ */
 final class Unit {
-    /** A device queues a few unit attentions; one that never stops is broken. */
+    /** The maximum number of unit attentions in a row. A device queues only a few; one that never stops is broken. */
     static final int MAX_ATTENTIONS = 16;
 
     private static final int MAX_BUSY_SECONDS = 60;
     private static final Sense NO_SENSE = new Sense(Sense.Key.NO_SENSE, 0, false, false, false, false, 0);
 
-    /** A command that was executed. The flags of its sense may still say that it stopped early. */
+    /** The result of a command that was executed. The flags in its sense data may still say that it stopped early. */
     record Done(int transferredBytes, Sense sense) {}
 
     final ScsiDevice device;
@@ -32,7 +35,7 @@ final class Unit {
     private final Consumer<TapeException> onFailure;
     private long recoveredErrors;
 
-    /** @param onFailure sees each command that fails, before its caller does */
+    /** @param onFailure is called for each failed command, before the exception reaches the caller */
     Unit(ScsiDevice device, HostClock clock, Consumer<TapeException> onFailure) {
         this.device = device;
         this.clock = clock;
@@ -58,7 +61,7 @@ final class Unit {
         return new Answer(where(cdb.command()), Arrays.copyOf(data, done.transferredBytes()));
     }
 
-    /** Empty if the device does not support it. */
+    /** Runs a query. Returns nothing if the device does not support it. */
     Optional<Answer> queryIfSupported(Cdb cdb, int maxBytes) throws IOException {
         try {
             return Optional.of(query(cdb, maxBytes));
@@ -132,7 +135,7 @@ final class Unit {
         return new Done(result.transferredBytes(), sense);
     }
 
-    /** Cleaning is requested, or a TapeAlert flag was set. */
+    /** Returns whether the sense data only says that cleaning is requested or that a TapeAlert flag was set. */
     private static boolean isNotice(Sense sense) {
         return sense.code() == 0x0017 || sense.code() == 0x8282 || sense.asc() == 0x5d;
     }

@@ -1,5 +1,6 @@
 /**
- * Tape drives (SSC) and changers (SMC): what their commands and answers mean. Knows nothing of what is on a cartridge.
+ * Sends commands to tape drives (SSC) and changers (SMC), and interprets their answers. This package knows nothing
+ * about the contents of a cartridge.
  *
  * <p>A command is sent again only if the device has said that it did not begin it. All failures are
  * {@link org.scoutfs.tape.device.TapeException}s. One thread at a time may use a drive or a changer. See

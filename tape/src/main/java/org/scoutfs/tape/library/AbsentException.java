@@ -20,12 +20,12 @@ public final class AbsentException extends IOException {
         this.outside = outside;
     }
 
-    /** Whether the cartridge is not in the library at all, rather than stuck or in the wrong place. */
+    /** Returns whether the cartridge is not in the library at all, rather than stuck or in the wrong slot. */
     public boolean isOutside() {
         return outside;
     }
 
-    /** Empty if any cartridge would have done. */
+    /** Returns the barcode of the cartridge, or an empty string if any cartridge was acceptable. */
     public String barcode() {
         return barcode;
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.scoutfs.tape.device.TapeAlert;
 
-/** The TapeAlert flags of a device. Reading clears them there, so they are kept here for a day. */
+/** The TapeAlert flags of a device. Reading clears them in the device, so this class keeps them for a day. */
 final class Alerts {
     private static final long KEPT_NANOS = Duration.ofDays(1).toNanos();
 

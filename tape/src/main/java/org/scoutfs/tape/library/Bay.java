@@ -7,26 +7,32 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Identity;
 
-/** One drive and what is known of it. Fields change under the lock of {@link Bays}; the device is its claimant's. */
+/**
+ * One drive and what is known about it. Fields change under the lock of {@link Bays}; only the thread that has claimed
+ * the bay uses the device.
+ */
 final class Bay {
     final Identity identity;
     final Alerts alerts = new Alerts();
 
-    /** Barcodes of cartridges that had medium errors here. */
+    /** The barcodes of the cartridges that have had medium errors in this drive. */
     final Set<String> avoided = new HashSet<>();
 
-    /** Barcodes of cartridges that it cannot use. */
+    /** The barcodes of the cartridges that this drive cannot use. */
     final Set<String> refused = new HashSet<>();
 
     volatile boolean full;
 
-    /** Empty also for a cartridge without one. */
+    /** The barcode of the cartridge in the drive; empty if there is no cartridge, or it has no barcode. */
     volatile String barcode = "";
 
-    /** Whether the library shows a cleaning cartridge in it. */
+    /** Whether the library reports a cleaning cartridge in this drive. */
     volatile boolean cleaning;
 
-    /** The last cartridge of which it could read nothing, unless it has read another one since; else empty. */
+    /**
+     * The barcode of the last cartridge from which this drive could read nothing; empty if there is none, or the drive
+     * has read something since.
+     */
     volatile String unreadable = "";
 
     /** Whether the cartridge has changed since TapeAlert was read. */
@@ -34,19 +40,19 @@ final class Bay {
 
     boolean claimed;
 
-    /** The barcode that the claimant loads; else empty. */
+    /** The barcode of the cartridge for which the bay is claimed; otherwise empty. */
     String claimedFor = "";
 
     boolean mounted;
     volatile long idleSinceNanos;
 
-    /** Why it is out of service, until {@link #retryNanos}; else empty. */
+    /** Why the drive is out of service until {@link #retryNanos}; empty if it works. */
     String problem = "";
 
     long retryNanos;
     long errors;
 
-    /** Failures of the hardware since the last mount without one. */
+    /** The number of hardware failures since the last mount that had none. */
     int strikes;
 
     private final Devices devices;
@@ -71,7 +77,7 @@ final class Bay {
         return barcode.equals(cartridge) || claimedFor.equals(cartridge);
     }
 
-    /** Opens it again if it was closed. */
+    /** Returns the drive, and reopens its device if that was closed. */
     Drive drive() throws IOException {
         if (device.isClosed()) {
             device = devices.open(Devices.idOf(identity)).device();

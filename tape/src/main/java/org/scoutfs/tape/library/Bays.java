@@ -20,11 +20,14 @@ import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.library.LibraryState.DriveState;
 import org.scoutfs.tape.library.LibraryState.Use;
 
-/** All that the threads of a library share, with its lock. Fields are used inside of read, change and await. */
+/**
+ * The data that the threads of a library share, and its lock. Fields may be used only inside {@link #read},
+ * {@link #change} and {@link #await}.
+ */
 final class Bays {
     private static final long CANCEL_POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Asked under the lock; may take what it waits for. */
+    /** A condition to wait for. It is evaluated under the lock, and may claim what it waits for. */
     interface Until {
         boolean holds() throws IOException;
     }
@@ -36,16 +39,18 @@ final class Bays {
     final Alerts changerAlerts = new Alerts();
     final Spellings spellings = new Spellings();
 
-    /** Whether the inventory has a barcode that is spelled otherwise now. */
+    /** Whether the inventory must be read again, because the spelling of one of its barcodes has changed. */
     final AtomicBoolean respelled = new AtomicBoolean();
 
-    /** By barcode, the drives in which its last mounts have met errors that no other drive has confirmed or refuted. */
+    /**
+     * For each barcode, the drives in which its last mounts had errors that no other drive has confirmed or refuted.
+     */
     final Map<String, List<Bay>> doubts = new HashMap<>();
 
     Set<String> drained = Set.of();
     long loads;
 
-    /** Whether the last attempt to learn what is in the library has succeeded. */
+    /** Whether the last attempt to read the library's contents has succeeded. */
     volatile boolean known;
 
     volatile boolean closed;
@@ -70,7 +75,7 @@ final class Bays {
         }
     }
 
-    /** Afterwards free bays go to those who wait. */
+    /** Makes a change under the lock, and then gives free bays to waiting requests. */
     void change(Runnable change) {
         List<String> toLog = read(() -> {
             change.run();
@@ -83,7 +88,7 @@ final class Bays {
         toLog.forEach(log);
     }
 
-    /** Inside of a change. The line is logged when the lock is free. */
+    /** Logs a line once the lock is free. Call it only inside {@link #change}. */
     void log(String line) {
         lines.add(line);
     }
@@ -134,7 +139,9 @@ final class Bays {
         return read(() -> stock.wanted(clock.nanoTime()));
     }
 
-    /** For a chore, if it is free and the condition holds under the lock. */
+    /**
+     * Claims a bay for housekeeping, if the bay is free and the condition holds under the lock. Returns whether it did.
+     */
     boolean claimIf(Bay bay, BooleanSupplier condition) {
         return read(() -> {
             boolean takes = !bay.claimed && condition.getAsBoolean();
@@ -147,14 +154,14 @@ final class Bays {
         change(() -> free(bay));
     }
 
-    /** Inside of a change. */
+    /** Ends the claim on a bay. Call it only inside {@link #change}. */
     void free(Bay bay) {
         bay.claimed = false;
         bay.claimedFor = "";
         bay.mounted = false;
     }
 
-    /** Inside of a change. */
+    /** Records which cartridge a bay holds. Call it only inside {@link #change}. */
     void holds(Bay bay, boolean full, String barcode) {
         if (full != bay.full || !barcode.equals(bay.barcode)) {
             bay.idleSinceNanos = clock.nanoTime();
@@ -164,7 +171,10 @@ final class Bays {
         bay.barcode = barcode;
     }
 
-    /** Inside of a change. Empty if the devices work. */
+    /**
+     * Sets the library's problem, or clears it with an empty text, and logs any change. Call it only inside
+     * {@link #change}.
+     */
     void problem(String text) {
         if (!text.equals(problem) && !closed) {
             log(text.isEmpty() ? "the tape devices work again" : text);

@@ -17,7 +17,7 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Identity;
 import org.scoutfs.tape.scsi.ScsiBus;
 
-/** Finds devices by their serial numbers, reserves the drives, and closes all at the end. Safe for all threads. */
+/** Finds devices by their serial numbers, reserves the drives, and closes all devices at the end. Thread-safe. */
 final class Devices {
     static final String CHANGER = "changer-";
     static final String DRIVE = "drive-";
@@ -28,19 +28,22 @@ final class Devices {
     private final HostClock clock;
     private final Map<String, OpenDevice> opened = new ConcurrentHashMap<>();
 
-    /** Held during a search, which has devices open that another search may need. */
+    /** Held during a search, because a search keeps devices open that another search may need. */
     private final ReentrantLock searching = new ReentrantLock();
 
-    /** What each name was when it was last opened. Devices of other programs are not opened again without need. */
+    /**
+     * The identity that each device name had when it was last opened. It avoids reopening the devices of other programs
+     * needlessly.
+     */
     private final Map<String, Identity> known = new ConcurrentHashMap<>();
 
-    /** The further paths to the open devices, by name. They are held so that no other program uses them. */
+    /** The additional paths to the open devices, by name. They are kept open so that no other program uses them. */
     private final Map<String, OpenDevice> spare = new ConcurrentHashMap<>();
 
     private final boolean takesOver;
     private volatile boolean closed;
 
-    /** @param takesOver whether it takes the reservations of another host */
+    /** @param takesOver whether to take over the reservations of another host */
     Devices(ScsiBus bus, HostClock clock, boolean takesOver) {
         this.takesOver = takesOver;
         this.bus = bus;
@@ -56,7 +59,7 @@ final class Devices {
     String choose(@Nullable String named) throws IOException {
         Map<String, String> changers = new LinkedHashMap<>();
         Map<String, String> drives = new LinkedHashMap<>();
-        // A device that cannot be asked ends this: it may be the changer.
+        // A device that cannot be queried makes this fail, because it may be the changer.
         for (String name : named == null ? bus.names() : List.of(named)) {
             Found found = identify(name);
             found.device().close();
@@ -69,7 +72,7 @@ final class Devices {
         }
         Map<String, String> choice = changers.isEmpty() ? drives : changers;
         if (choice.isEmpty()) {
-            throw new IOException("this host has no tape drive or changer; if it should have, try 'modprobe sg'");
+            throw new IOException("this host has no tape drive or changer; if one is connected, try 'modprobe sg'");
         }
         String names = String.join(", ", choice.values());
         if (choice.size() > 1) {
@@ -83,7 +86,7 @@ final class Devices {
         return id;
     }
 
-    /** Opens the device with this id, wherever it is now. */
+    /** Opens the device with this id, whichever name it has now. */
     Found open(String id) throws IOException {
         searching.lock();
         try {
@@ -114,7 +117,10 @@ final class Devices {
         }
     }
 
-    /** Opens one more device that fits, if there is one. Adds why others could not be asked. */
+    /**
+     * Opens one more device that matches, or returns null if there is none. Adds to {@code failures} why other devices
+     * could not be queried.
+     */
     @Nullable
     Found discover(Predicate<Identity> fits, List<String> failures) throws IOException {
         searching.lock();
@@ -132,7 +138,7 @@ final class Devices {
         }
     }
 
-    /** Opens the further paths to the drives that are open. */
+    /** Opens the additional paths to the open drives, so that no other program uses them. */
     void holdOtherPaths() throws IOException {
         searching.lock();
         try {
@@ -148,7 +154,7 @@ final class Devices {
                     } catch (InterruptedIOException e) {
                         throw e;
                     } catch (IOException _) {
-                        // The reservation still keeps its user from the tape.
+                        // Whoever uses this path is still kept from the tape by the reservation.
                     }
                 }
             }
@@ -157,7 +163,7 @@ final class Devices {
         }
     }
 
-    /** Whether another name of the same drive is open. */
+    /** Returns whether the drive with this name is already open under another name. */
     private boolean isOpenDrive(String name) {
         Identity identity = known.get(name);
         return identity != null
@@ -171,7 +177,10 @@ final class Devices {
         return identity != null && idOf(identity).equals(id);
     }
 
-    /** The serial number of the only drive of this host; empty if it has several, or a device that cannot be asked. */
+    /**
+     * Returns the serial number of this host's only drive. Returns an empty string if the host has several, or has a
+     * device that cannot be queried.
+     */
     String onlyDrive() throws IOException {
         Found _ = discover(_ -> false, new ArrayList<>());
         List<String> serials = known.values().stream()
@@ -211,7 +220,10 @@ final class Devices {
         return null;
     }
 
-    /** The reservation of a process that was killed belongs to one path, so the next one may work. */
+    /**
+     * Reserves a drive, and closes this path if that fails. Another path may work, because the reservation of a killed
+     * process belongs to one path.
+     */
     private void reserve(Found found) throws IOException {
         try {
             if (found.identity().type() == Identity.Type.DRIVE) {

@@ -11,8 +11,8 @@ import org.scoutfs.tape.library.Request.Claim;
 import org.scoutfs.tape.library.Request.Goal;
 
 /**
- * One pass over the queue that gives free bays to requests, the oldest first. A request gets all its bays or none, and
- * those that it could have had are kept from later ones.
+ * One pass over the queue that gives free bays to requests, oldest first. A request gets all its bays or none, and the
+ * bays that it could have had are withheld from later requests.
  */
 final class Dispatch {
     private final List<Bay> bays;
@@ -52,7 +52,10 @@ final class Dispatch {
                 : bays.stream().filter(bay -> bay.has(barcode)).findFirst().orElse(null);
     }
 
-    /** If not, its caller is about to end it. */
+    /**
+     * Returns whether a request can still be served for a cartridge. If not, the thread that made the request is about
+     * to end it.
+     */
     private boolean canGo(Request request, String barcode, Predicate<String> present) {
         return request.goal == Goal.TAKE_OUT
                 ? present.test(barcode) && holderOf(barcode) != null

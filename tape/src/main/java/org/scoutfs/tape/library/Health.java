@@ -11,9 +11,9 @@ import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
 
-/** What failures mean for drives and cartridges. A bay is its caller's claim. */
+/** Decides what failures mean for drives and cartridges. The caller must have claimed any bay that it passes. */
 final class Health {
-    /** How often a step is tried that meets resets or gets no answer. */
+    /** The maximum number of attempts for a step that meets resets or gets no answer. */
     static final int ATTEMPTS = 4;
 
     private static final int MAX_STRIKES = 3;
@@ -26,7 +26,7 @@ final class Health {
         this.bays = bays;
     }
 
-    /** A reset, or a lost answer. */
+    /** Returns whether a failure is a reset or a lost answer, after which a retry may succeed. */
     static boolean isTransient(TapeException e) {
         return e.kind() == Kind.POSITION_LOST || needsReopening(e);
     }
@@ -35,7 +35,7 @@ final class Health {
         return why instanceof TapeException e && (e.kind() == Kind.TRANSPORT || e.kind() == Kind.BAD_ANSWER);
     }
 
-    /** Counts a failure, and notes where the cartridge should not go next. */
+    /** Counts a failure, and notes if the cartridge should avoid this drive next time. */
     void failed(Bay bay, String barcode, TapeException e) {
         bays.change(() -> {
             switch (e.kind()) {
@@ -47,7 +47,7 @@ final class Health {
             if (e.kind() == Kind.MEDIUM_ERROR || e.kind() == Kind.FAILED) {
                 bay.avoided.add(barcode);
                 if (bays.all.stream().allMatch(other -> other.avoided.contains(barcode))) {
-                    // All have had their turn: the next round begins.
+                    // The cartridge has failed in all drives, so all but this one may be tried again.
                     bays.all.forEach(other -> other.avoided.remove(barcode));
                     bay.avoided.add(barcode);
                 }
@@ -55,7 +55,9 @@ final class Health {
         });
     }
 
-    /** Whether an error in this drive shows that the cartridge is damaged, and not that the drive is dirty. */
+    /**
+     * Returns whether an error in this drive shows that the cartridge is damaged, rather than that the drive is dirty.
+     */
     boolean settlesDamage(Bay bay, String barcode, boolean hasRead) {
         return bays.read(() -> {
             List<Bay> before = bays.doubts.getOrDefault(barcode, List.of());
@@ -69,7 +71,10 @@ final class Health {
         });
     }
 
-    /** A mount has ended with an error that may be the drive's. The next one takes another drive. */
+    /**
+     * Notes that a mount has ended with an error that may be the drive's fault. The next mount of the cartridge uses
+     * another drive.
+     */
     void doubt(Bay bay, String barcode) {
         bays.change(() -> {
             List<Bay> before = bays.doubts.computeIfAbsent(barcode, _ -> new ArrayList<>());
@@ -80,7 +85,10 @@ final class Health {
         });
     }
 
-    /** A mount has ended without doubts. If the cartridge has worked, the drives that failed with it are to blame. */
+    /**
+     * Clears the doubts about a cartridge after a mount with a clear outcome. If the cartridge has worked, blames the
+     * drives that failed with it before.
+     */
     void settle(Bay bay, String barcode, boolean worked) {
         List<Bay> before = bays.read(() -> Objects.requireNonNullElse(bays.doubts.remove(barcode), List.<Bay>of()));
         for (Bay other : worked ? before.stream().distinct().toList() : List.<Bay>of()) {
@@ -93,7 +101,10 @@ final class Health {
         }
     }
 
-    /** The bay need not be claimed. */
+    /**
+     * Counts a failure against a drive, and takes the drive out of service after several in a row. The bay need not be
+     * claimed.
+     */
     void strike(Bay bay, IOException why) {
         bays.change(() -> {
             if (++bay.strikes >= MAX_STRIKES) {
@@ -102,7 +113,10 @@ final class Health {
         });
     }
 
-    /** Opens it if it is closed. One that cannot be opened is out of service. */
+    /**
+     * Returns whether a drive's device is open, and opens it if necessary. A drive that cannot be opened is taken out
+     * of service.
+     */
     boolean isReachable(Bay bay) {
         try {
             bay.drive();
@@ -153,7 +167,7 @@ final class Health {
             return;
         }
         read.ifPresent(alerts -> bays.change(() -> {
-            // A drive that needs cleaning is expected to say so anew for each cartridge.
+            // A drive that needs cleaning is expected to report that again for each cartridge.
             if (bay.changed && bay.mounted && alerts.stream().noneMatch(Alerts::asksForCleaning)) {
                 bay.alerts.cleaned();
             }

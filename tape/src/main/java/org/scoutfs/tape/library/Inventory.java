@@ -14,14 +14,18 @@ import org.scoutfs.tape.device.Element;
 
 /** The elements of a changer at one moment. */
 record Inventory(List<Element> elements) {
-    /** @param leftOut the other cartridges */
+    /**
+     * The cartridges of an inventory, split by whether they can be mounted.
+     *
+     * @param leftOut the cartridges that cannot be mounted
+     */
     record Usable(Set<String> barcodes, List<Stock.LeftOut> leftOut) {}
 
     List<Element> of(Element.Type type) {
         return elements.stream().filter(element -> element.type() == type).toList();
     }
 
-    /** The same with one element changed. */
+    /** Returns this inventory with one element replaced. */
     Inventory with(Element changed) {
         return new Inventory(elements.stream()
                 .map(element -> element.address() == changed.address() ? changed : element)
@@ -32,7 +36,7 @@ record Inventory(List<Element> elements) {
         return Changer.elementOf(bay.identity, of(Element.Type.DRIVE));
     }
 
-    /** In a slot, or in the robot's hand. */
+    /** Returns the slot or robot that holds a cartridge, if one does. */
     Optional<Element> shelved(String barcode) {
         return elements.stream()
                 .filter(element -> element.type() == Element.Type.SLOT || element.type() == Element.Type.ROBOT)
@@ -44,7 +48,10 @@ record Inventory(List<Element> elements) {
         return of(Element.Type.MAIL_SLOT).stream().filter(Element::full).toList();
     }
 
-    /** The best first: within reach, and not the home of a cartridge that is in a drive. */
+    /**
+     * Returns the empty elements of a type. Those come first that are within reach, and are not the home slot of a
+     * cartridge in a drive.
+     */
     List<Element> free(Element.Type type) {
         Set<Integer> homes =
                 of(Element.Type.DRIVE).stream().map(Element::source).collect(Collectors.toSet());
@@ -55,7 +62,7 @@ record Inventory(List<Element> elements) {
                 .toList();
     }
 
-    /** The slot that a cartridge came from, else any free one. */
+    /** Returns the slot that a cartridge came from if it is free, otherwise any free slot. */
     Optional<Element> homeOf(Element holder) {
         List<Element> free = free(Element.Type.SLOT);
         return free.stream()
@@ -64,7 +71,7 @@ record Inventory(List<Element> elements) {
                 .or(() -> free.stream().findFirst());
     }
 
-    /** A free slot, if enough stay for the cartridges in drives. */
+    /** Returns a free slot, if enough others remain for the cartridges that are in drives. */
     Optional<Element> spareSlot() {
         List<Element> free = free(Element.Type.SLOT);
         return free.size()

@@ -14,10 +14,10 @@ import org.scoutfs.tape.library.Request.Goal;
 import org.scoutfs.tape.scsi.ScsiBus;
 
 /**
- * A changer with the drives that this host has of it, or one drive with an operator. Safe for all threads.
+ * A changer with those of its drives that this host is connected to, or a single drive with an operator. Thread-safe.
  *
- * <p>A {@code cancel} is polled about once a second, but not during a command. If it holds, or the library is closed,
- * the call ends with an {@link InterruptedIOException}.
+ * <p>A {@code cancel} parameter is polled about once a second, but not during a command. If it returns true, or the
+ * library is closed, the call ends with an {@link InterruptedIOException}.
  */
 public final class Library implements AutoCloseable {
     private final Devices devices;
@@ -33,9 +33,10 @@ public final class Library implements AutoCloseable {
     }
 
     /**
-     * The word by which devices are found again after a reboot: {@code changer-SERIAL} or {@code drive-SERIAL}.
+     * Returns the id by which a library is found again after a reboot: {@code changer-SERIAL} or {@code drive-SERIAL}.
      *
-     * @param device if null the only changer, else the only drive
+     * @param device the name of a changer or drive; null selects the host's only changer or, if there is none, its only
+     *     drive
      */
     public static String find(ScsiBus bus, @Nullable String device) throws IOException {
         // The clock matters only for a device that answers BUSY.
@@ -44,15 +45,18 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** Touches no device yet. Devices are opened at first use, and again after they have failed or vanished. */
+    /**
+     * Returns a library without accessing any device. Devices are opened on first use, and again after they have failed
+     * or vanished.
+     */
     public static Library open(ScsiBus bus, String id, Host host, Consumer<String> log) {
         return new Library(bus, id, host, log, false);
     }
 
     /**
-     * Checks that this host can reserve a drive of a library, and leaves them all free.
+     * Checks that this host can reserve a drive of a library, and leaves all drives unreserved.
      *
-     * @param takesOver whether it ends the reservations of another host
+     * @param takesOver whether to end the reservations of another host
      */
     public static void claim(ScsiBus bus, String id, Host host, boolean takesOver) throws IOException {
         try (Library library = new Library(bus, id, host, _ -> {}, takesOver)) {
@@ -62,7 +66,7 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** From now on a cartridge has this barcode, also if the library reports it with or without its media id. */
+    /** Sets the spelling of a barcode. From now on it is used whether or not the library reports the media id. */
     public void spell(String barcode) {
         bays.spellings.add(barcode);
         if (bays.read(() -> bays.stock.hasOtherSpelling(barcode))) {
@@ -71,7 +75,9 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** The idle time of a cartridge begins anew, if it is in a drive. Each load wears it. */
+    /**
+     * Restarts the idle time of a cartridge that is in a drive, so that it stays loaded. Each load wears the cartridge.
+     */
     public void keepLoaded(String barcode) {
         if (hasRobot()) {
             bays.all.stream()
@@ -80,7 +86,10 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** Why a cartridge cannot be mounted, unless it only has to be inserted; else empty. No device is asked. */
+    /**
+     * Returns why a cartridge cannot be mounted, or an empty string if it can be or only has to be inserted. Queries no
+     * device.
+     */
     public String obstacle(String barcode) {
         return bays.read(() -> !bays.known
                 ? bays.state().problem()
@@ -89,7 +98,7 @@ public final class Library implements AutoCloseable {
                         : "");
     }
 
-    /** Cartridges that did not load may be tried again at once. */
+    /** Allows the cartridges that did not load to be tried again at once. */
     public void retryStuck() {
         bays.change(bays.stock::retryAll);
     }
@@ -98,19 +107,25 @@ public final class Library implements AutoCloseable {
         return loader instanceof Robot;
     }
 
-    /** How many work and are not drained. */
+    /** Returns the number of drives that work and are not drained. */
     public int drives() throws IOException {
         refreshUnless(bays.known, Loader.NEVER);
         return bays.usable();
     }
 
-    /** How many drives long work may use. An eighth of them, and at least one of several, stay for recalls. */
+    /**
+     * Returns how many drives long-running work may use. An eighth of the drives, and at least one if there are
+     * several, stay free for recalls.
+     */
     public int drivesForWork() {
         int usable = bays.usable();
         return Math.max(1, usable - Math.ceilDiv(usable, 8));
     }
 
-    /** Whether further long work would get a drive at once, and leave those for recalls. No device is asked. */
+    /**
+     * Returns whether more long-running work would get a drive at once, without taking one of those kept for recalls.
+     * Queries no device.
+     */
     public boolean hasDriveForWork() {
         return bays.read(() -> bays.queue.isEmpty()
                 && bays.all.stream()
@@ -119,25 +134,31 @@ public final class Library implements AutoCloseable {
                         < drivesForWork());
     }
 
-    /** The data cartridges that can be mounted without a person, sorted, as of the last inventory. */
+    /**
+     * Returns the sorted barcodes of the data cartridges that can be mounted without a person's help, as of the last
+     * inventory.
+     */
     public Set<String> barcodes() throws IOException {
         refreshUnless(bays.known, Loader.NEVER);
         return bays.read(bays.stock::present);
     }
 
-    /** As {@link #barcodes}, from a new inventory. */
+    /** Takes a new inventory, and returns the barcodes like {@link #barcodes}. */
     public Set<String> inventory() throws IOException {
         refreshUnless(false, Loader.NEVER);
         return bays.read(bays.stock::present);
     }
 
-    /** Whether it is in a drive or on its way there, and not stuck. No device is asked. */
+    /** Returns whether a cartridge is in a drive or on its way there, and is not stuck. Queries no device. */
     public boolean isLoaded(String barcode) {
         return bays.read(
                 () -> bays.stock.present().contains(barcode) && bays.dispatch().holderOf(barcode) != null);
     }
 
-    /** Something waits for an absent cartridge. This holds for a minute; one in a mail slot is taken in. */
+    /**
+     * Notes that work is waiting for an absent cartridge, and asks the operator for it. The note expires after a
+     * minute. A wanted cartridge in a mail slot is imported.
+     */
     public void want(String barcode) {
         poller.begin();
         if (bays.read(() -> bays.stock.want(barcode, bays.clock.nanoTime()))) {
@@ -148,25 +169,29 @@ public final class Library implements AutoCloseable {
     }
 
     /**
-     * Waits for the cartridge and for a drive, first come first served. The drive is ready on return.
+     * Mounts a cartridge. Waits for the cartridge and for a drive, first come, first served. The drive is ready on
+     * return.
      *
-     * @throws AbsentException if the cartridge is not in the library, or stuck
-     * @throws IOException also if no drive is in service, or none can load it
+     * @throws AbsentException if the cartridge is not in the library, or is stuck
+     * @throws IOException also if no drive is in service, or none can load the cartridge
      */
     public Mount mount(String barcode, BooleanSupplier cancel) throws IOException {
         return mount(List.of(barcode), cancel).getFirst();
     }
 
-    /** Both at once and in this order, so that two callers cannot deadlock. Fails with fewer than two drives. */
+    /**
+     * Mounts two cartridges at once, so that two callers cannot deadlock, and returns the mounts in the order of the
+     * arguments. Fails with fewer than two drives.
+     */
     public List<Mount> mountBoth(String one, String other, BooleanSupplier cancel) throws IOException {
         if (one.equals(other)) {
-            throw new IllegalArgumentException("cartridge " + ShownText.of(one) + " twice");
+            throw new IllegalArgumentException("cartridge " + ShownText.of(one) + " cannot be mounted twice");
         }
         return mount(List.of(one, other), cancel);
     }
 
     /**
-     * Without a robot: whatever is in the drive. Its label is read again when the mount ends.
+     * Mounts whichever cartridge is in a drive that has no robot. Its label is read again when the mount ends.
      *
      * @throws AbsentException if the drive is empty
      */
@@ -180,14 +205,17 @@ public final class Library implements AutoCloseable {
                 .getFirst();
     }
 
-    /** Reads the inventory anew, moves all from mail slots to free slots, and returns their barcodes. */
+    /** Takes a new inventory, moves all cartridges from mail slots to free slots, and returns their barcodes. */
     public List<String> importAll() throws IOException {
         poller.begin();
         retryStuck();
         return loader.takeIn(false);
     }
 
-    /** To a mail slot, of which one must be free; without a robot, ejects it. Waits while the cartridge is in use. */
+    /**
+     * Moves a cartridge to a mail slot, of which one must be free. Without a robot, ejects it. Waits while the
+     * cartridge is in use.
+     */
     public void export(String barcode, BooleanSupplier cancel) throws IOException {
         refreshUnless(isPresent(List.of(barcode)), cancel);
         if (barcode.isEmpty() || !bays.read(() -> bays.stock.inMailSlots.contains(barcode))) {
@@ -195,7 +223,7 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** The drives with these serial numbers, and only these, get no new mounts and are emptied. */
+    /** Sets which drives are drained, by serial number. A drained drive gets no new mounts, and is emptied. */
     public void drain(Set<String> serials) {
         if (!bays.read(() -> bays.drained.equals(serials))) {
             bays.change(() -> bays.drained = Set.copyOf(serials));
@@ -203,12 +231,15 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** No device is asked, so before the first use it is empty. */
+    /** Returns what is known about the library. Queries no device, so the result is empty before the first use. */
     public LibraryState state() {
         return bays.state();
     }
 
-    /** Cartridges stay in their drives. Open mounts fail from now on; a command in flight still keeps its device. */
+    /**
+     * Closes the library, and leaves cartridges in their drives. Open mounts fail from now on; a command in flight
+     * keeps its device open until it ends.
+     */
     @Override
     public void close() {
         bays.change(() -> bays.closed = true);

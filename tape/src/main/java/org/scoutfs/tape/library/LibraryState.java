@@ -6,13 +6,13 @@ import org.scoutfs.tape.device.TapeAlert;
 /**
  * What a {@link Library} knew at one moment. Lists of barcodes are sorted.
  *
- * @param alerts of the changer
- * @param barcodes as {@link Library#barcodes}
- * @param inMailSlots barcodes
- * @param leftOut a sentence for each cartridge that is there, but not among the barcodes
- * @param leftOutBarcodes of those among them that have one
- * @param loads since the library was opened
- * @param problem why the devices cannot be reached; else empty
+ * @param alerts the TapeAlert flags of the changer
+ * @param barcodes see {@link Library#barcodes}
+ * @param inMailSlots the barcodes of the cartridges in mail slots
+ * @param leftOut one sentence for each cartridge that is in the library, but not in {@code barcodes}
+ * @param leftOutBarcodes the barcodes of the left-out cartridges that have one
+ * @param loads the number of cartridge loads since the library was opened
+ * @param problem why the devices cannot be reached; otherwise empty
  */
 public record LibraryState(
         List<DriveState> drives,
@@ -25,7 +25,7 @@ public record LibraryState(
         List<String> leftOutBarcodes,
         long loads,
         String problem) {
-    /** A drive that is being drained is in use until its mount ends. */
+    /** What a drive is doing. A drive that is being drained counts as in use until its mount ends. */
     public enum Use {
         IN_USE,
         IDLE,
@@ -34,10 +34,12 @@ public record LibraryState(
     }
 
     /**
-     * @param cartridge its barcode; else empty
-     * @param why empty unless it has failed
-     * @param errors since the library was opened
-     * @param alerts those of the last day
+     * The status of one drive.
+     *
+     * @param cartridge the barcode of the cartridge in the drive; otherwise empty
+     * @param why why the drive has failed; otherwise empty
+     * @param errors the number of errors since the library was opened
+     * @param alerts the TapeAlert flags of the last day
      */
     public record DriveState(
             String serial,

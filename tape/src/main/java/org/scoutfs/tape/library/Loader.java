@@ -6,31 +6,38 @@ import java.util.function.BooleanSupplier;
 import org.scoutfs.tape.device.TapeException;
 
 /**
- * Who changes cartridges. It records in {@link Bays} what it finds. A bay is its caller's claim.
+ * Changes the cartridges in drives: a robot or an operator. A loader records what it finds in {@link Bays}. The caller
+ * must have claimed any bay that it passes.
  *
- * <p>A {@link TapeException} is about that drive or cartridge; other failures are the whole library's.
+ * <p>A {@link TapeException} concerns one drive or cartridge; other failures concern the whole library.
  */
 sealed interface Loader permits Robot, Operator {
     BooleanSupplier NEVER = () -> false;
 
-    /** Opens devices, and asks whether anything has changed. */
+    /** Opens the devices if necessary, and checks whether anything in the library has changed. */
     void refresh(BooleanSupplier cancel) throws IOException;
 
-    /** One attempt to have the cartridge ready in the drive. False if another one is there. */
+    /**
+     * Makes one attempt to get a cartridge ready in a drive. Returns false if a different cartridge is in the drive.
+     */
     boolean load(Bay bay, String barcode, BooleanSupplier cancel) throws IOException;
 
-    /** One attempt. */
+    /** Makes one attempt to take the cartridge out of a drive. */
     void empty(Bay bay, BooleanSupplier cancel) throws IOException;
 
-    /** Under the lock: whether to empty a drive that has been idle for so long. */
+    /** Returns whether to empty a drive that has been idle for the given time. Called under the lock. */
     boolean isIdleTooLong(Bay bay, long idleNanos);
 
-    /** A mount ends, which may have written a label. */
+    /**
+     * Called when a mount ends.
+     *
+     * @param labelled whether the mount may have written a label
+     */
     void unmounted(Bay bay, boolean labelled);
 
-    /** Takes cartridges in from the mail slots, and returns their barcodes. */
+    /** Imports cartridges from the mail slots, and returns their barcodes. */
     List<String> takeIn(boolean onlyWanted) throws IOException;
 
-    /** For a cartridge that was in no drive. False if it is in one again. */
+    /** Exports a cartridge that the caller found in no drive. Returns false if it has been loaded into one again. */
     boolean export(String barcode, BooleanSupplier cancel) throws IOException;
 }

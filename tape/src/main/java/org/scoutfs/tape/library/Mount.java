@@ -7,9 +7,14 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.Reaction;
 import org.scoutfs.tape.device.TapeException;
 
-/** A cartridge in a drive that is the holder's alone until it closes this. The position of the tape is unknown. */
+/**
+ * A cartridge in a drive, for the exclusive use of the holder until it closes this mount. At first the tape position is
+ * unknown.
+ */
 public final class Mount implements AutoCloseable {
-    /** Longer than any limit, and safe to add to. */
+    /**
+     * The waiting time that is reported for a drained drive. It exceeds any limit, and adding to it does not overflow.
+     */
     static final long DRAINED_NANOS = Long.MAX_VALUE / 2;
 
     private final Bays bays;
@@ -37,19 +42,22 @@ public final class Mount implements AutoCloseable {
         this.barcode = inserted ? bay.barcode : claim.barcode();
     }
 
-    /** The holder does not close it. */
+    /** Returns the drive. The holder must not close it. */
     public Drive drive() {
         return drive;
     }
 
-    /** After {@link Library#mountInserted}, empty for a cartridge without a label. */
+    /**
+     * Returns the barcode of the cartridge. After {@link Library#mountInserted}, it is empty for a cartridge without a
+     * label.
+     */
     public String barcode() {
         return barcode;
     }
 
     /**
-     * How long the longest waiter that this mount is in the way of has waited: 0 if there is none, and more than a
-     * century if the drive is being drained.
+     * Returns the longest time that another request has been waiting for this mount to end: 0 if none is waiting, and
+     * more than a century if the drive is being drained.
      */
     public long othersWaitNanos() {
         return bays.othersWaitNanos(bay);
@@ -60,7 +68,9 @@ public final class Mount implements AutoCloseable {
         return bays.isWanted(barcode);
     }
 
-    /** The holder has met this failure. It counts if it is a {@link TapeException}, or was caused by one. */
+    /**
+     * Reports a failure that the holder has met. It counts only if it is a {@link TapeException}, or was caused by one.
+     */
     public void failed(IOException why) {
         for (Throwable cause = why; cause != null && !closed.get(); cause = cause.getCause()) {
             if (cause instanceof TapeException e) {
@@ -78,15 +88,15 @@ public final class Mount implements AutoCloseable {
         }
     }
 
-    /** The holder has read something from the tape, so the drive can read. */
+    /** Notes that the holder has read something from the tape, which proves that the drive can read. */
     public void noteRead() {
         hasRead = true;
         bay.unreadable = "";
     }
 
     /**
-     * The holder cannot read a spot of the tape. Returns whether the cartridge is to blame. If not, the holder ends
-     * this mount, and the next one of this cartridge takes another drive.
+     * Reports an unreadable spot of the tape, and returns whether the cartridge is to blame. If not, the holder should
+     * close this mount; the next mount of the cartridge then uses another drive.
      */
     public boolean confirmsDamage() {
         damaged = damaged || health.settlesDamage(bay, barcode, hasRead);
@@ -97,7 +107,7 @@ public final class Mount implements AutoCloseable {
         return damaged;
     }
 
-    /** Reads TapeAlert. The cartridge stays loaded. */
+    /** Ends the mount, and reads the drive's TapeAlert flags. The cartridge stays loaded. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {

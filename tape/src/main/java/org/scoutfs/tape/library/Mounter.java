@@ -17,14 +17,20 @@ import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Request.Claim;
 import org.scoutfs.tape.library.Request.Goal;
 
-/** One call that needs drives, in its caller's thread: waits in the queue, loads, and goes on to other drives. */
+/**
+ * Carries out one call that needs drives, in the caller's thread: waits in the queue, loads the cartridges, and tries
+ * other drives after failures.
+ */
 final class Mounter {
     private final Bays bays;
     private final Loader loader;
     private final Health health;
     private final BooleanSupplier cancel;
 
-    /** Whether drive or cartridge is to blame shows only when another drive has tried. */
+    /**
+     * The failed loads of this call. Whether drive or cartridge is to blame is known only after another drive has
+     * tried.
+     */
     private final Map<Claim, IOException> failures = new LinkedHashMap<>();
 
     Mounter(Bays bays, Loader loader, BooleanSupplier cancel) {
@@ -34,7 +40,7 @@ final class Mounter {
         this.cancel = cancel;
     }
 
-    /** In the order of the barcodes. */
+    /** Mounts cartridges, and returns the mounts in the order of the barcodes. */
     List<Mount> mount(Goal goal, List<String> barcodes) throws IOException {
         Request request = enqueue(goal, barcodes);
         try {
@@ -73,7 +79,10 @@ final class Mounter {
         }
     }
 
-    /** For a claimed bay. If it fails, the drive is out of service and its cartridge stuck. */
+    /**
+     * Empties a claimed bay. If that fails, takes the drive out of service, notes its cartridge as stuck, and returns
+     * false.
+     */
     boolean empty(Bay bay) throws IOException {
         for (int attempt = 1; ; attempt++) {
             IOException failure;
@@ -105,7 +114,7 @@ final class Mounter {
         Request request = new Request(goal, barcodes, bays.clock.nanoTime());
         bays.change(() -> {
             for (String barcode : barcodes) {
-                // If no other is left, those that have refused it get a new chance.
+                // Drives that have refused the cartridge are excluded, unless no other drive is left.
                 if (bays.all.stream().anyMatch(bay -> bays.isUsable(bay) && !bay.refused.contains(barcode))) {
                     bays.all.stream()
                             .filter(bay -> bay.refused.contains(barcode))
@@ -118,7 +127,10 @@ final class Mounter {
         return request;
     }
 
-    /** Under the lock. The drive of its last error is left out, as long as the others are enough for the request. */
+    /**
+     * Excludes the drive in which a cartridge had its last error, if the other drives are enough for the request.
+     * Called under the lock.
+     */
     private void excludeDoubted(Request request, String barcode) {
         List<Bay> doubted = bays.doubts.get(barcode);
         if (doubted == null || request.goal != Goal.MOUNT) {
@@ -136,7 +148,7 @@ final class Mounter {
         }
     }
 
-    /** Under the lock. Throws if waiting cannot help. */
+    /** Returns whether a request has received its bays, and throws if waiting cannot help. Called under the lock. */
     private boolean isGranted(Request request) throws IOException {
         if (!request.claims.isEmpty()) {
             return true;
@@ -179,7 +191,7 @@ final class Mounter {
                 .orElse(null);
     }
 
-    /** A cartridge that no drive loads is stuck. */
+    /** Returns the exception for a failed mount. If no drive could load the cartridge, notes it as stuck. */
     private IOException blameCartridge(Request request, IOException e) {
         for (String barcode : request.barcodes) {
             boolean blamed = e instanceof TapeException drive
@@ -213,7 +225,7 @@ final class Mounter {
         return true;
     }
 
-    /** False if the drive is out of service now. */
+    /** Loads a cartridge into a claimed bay. Returns false if the drive is now out of service. */
     private boolean load(Claim claim) throws IOException {
         Bay bay = claim.bay();
         for (int attempt = 1; attempt <= Health.ATTEMPTS; attempt++) {
@@ -238,7 +250,7 @@ final class Mounter {
             }
         }
         throw new MoveException(bay + " gets other cartridges than " + ShownText.of(claim.barcode())
-                + "; stop what else moves cartridges in this library");
+                + "; stop any other program that moves cartridges in this library");
     }
 
     private List<Mount> handOver(Request request) throws IOException {

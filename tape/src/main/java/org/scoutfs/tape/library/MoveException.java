@@ -3,7 +3,7 @@ package org.scoutfs.tape.library;
 import java.io.IOException;
 import org.scoutfs.tape.device.TapeException;
 
-/** The changer works, but a cartridge cannot go where it should. */
+/** The changer works, but a cartridge cannot be moved to its destination. */
 final class MoveException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -10,13 +10,13 @@ import org.scoutfs.tape.device.Reservation;
 import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.scsi.Sense;
 
-/** A device that any thread may close at any time, and that notes the unit attentions which pass by. */
+/** A device that any thread may close at any time. It also remembers whether any command has met a unit attention. */
 final class OpenDevice implements ScsiDevice {
     private final ScsiDevice device;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean disturbed = new AtomicBoolean(true);
 
-    /** One for being open, and one for the command in flight. */
+    /** The reference count: one while the device is open, and one for the command in flight. */
     private final AtomicInteger uses = new AtomicInteger(1);
 
     private final HostClock clock;
@@ -27,13 +27,13 @@ final class OpenDevice implements ScsiDevice {
         this.clock = clock;
     }
 
-    /** Reserves a drive until this is closed. */
+    /** Reserves the drive until this device is closed. */
     void reserve(boolean takesOver) throws IOException {
         Reservation reservation = new Reservation(this, clock);
         reserved = takesOver ? reservation.takeOver() : reservation.take();
     }
 
-    /** Whether it was opened or reset, or its cartridges may have changed, since the last call. */
+    /** Returns whether the device was opened or reset, or its cartridges may have changed, since the last call. */
     boolean takeDisturbed() {
         return disturbed.getAndSet(false);
     }
@@ -55,7 +55,7 @@ final class OpenDevice implements ScsiDevice {
     @Override
     public Result execute(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) throws IOException {
         if (isClosed() || uses.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
-            throw new IOException("it is closed");
+            throw new IOException("the device is closed");
         }
         try {
             Result result = device.execute(cdb, direction, data, timeout);
@@ -69,7 +69,7 @@ final class OpenDevice implements ScsiDevice {
         }
     }
 
-    /** Does not wait: a command in flight closes the device when it ends. */
+    /** Closes the device without waiting. If a command is in flight, the device is closed when that command ends. */
     @Override
     public void close() {
         if (!closed.getAndSet(true)) {
@@ -77,7 +77,10 @@ final class OpenDevice implements ScsiDevice {
         }
     }
 
-    /** All but changed parameters and TapeAlert. */
+    /**
+     * Returns whether sense data reports a possible reset or change of cartridge: any unit attention except changed
+     * parameters and TapeAlert.
+     */
     private static boolean disturbs(Sense sense) {
         return sense.key() == Sense.Key.UNIT_ATTENTION && sense.asc() != 0x2a && sense.asc() != 0x5d;
     }

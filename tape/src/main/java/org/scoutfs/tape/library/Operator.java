@@ -13,7 +13,7 @@ import org.scoutfs.tape.device.Drive;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.device.TapeException.Kind;
 
-/** One drive whose cartridges a person changes. A cartridge's barcode is that in its label. */
+/** The loader for a single drive whose cartridges a person changes. A cartridge's barcode is taken from its label. */
 final class Operator implements Loader {
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -22,7 +22,7 @@ final class Operator implements Loader {
     private final Bays bays;
     private boolean refreshing;
 
-    /** Whether the label has to be read; the claimant's. */
+    /** Whether the label has to be read again. Only the thread that has claimed the bay uses it. */
     private boolean unread = true;
 
     Operator(String id, Devices devices, Bays bays) {
@@ -140,7 +140,10 @@ final class Operator implements Loader {
         }
     }
 
-    /** Moves the tape only if the cartridge may be another. */
+    /**
+     * Finds out which cartridge is in the drive. Moves the tape to read the label only if the cartridge may have been
+     * changed.
+     */
     private void inspect(Bay bay, BooleanSupplier cancel) throws IOException {
         Drive drive = bay.drive();
         try {
@@ -154,7 +157,7 @@ final class Operator implements Loader {
                     unread = true;
                     publish(bay, false, "");
                 }
-                // Blank, foreign or unreadable. Reading it again with each poll would only wear it.
+                // The cartridge is blank, foreign or unreadable. Reading it again at each poll would only wear it.
                 case END_OF_DATA, BLOCK_TOO_LONG, MEDIUM_ERROR, WRONG_MEDIUM, LOAD_FAILED -> {
                     unread = false;
                     publish(bay, true, "");

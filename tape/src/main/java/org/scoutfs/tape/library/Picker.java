@@ -15,11 +15,11 @@ import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.device.TapeException;
 
 /**
- * The changer, for one thread at a time. It keeps the inventory. After a move it reads the element that has got the
- * cartridge, and after a failure all of them.
+ * Gives one thread at a time access to the changer, and caches the inventory. After a move it rereads the destination
+ * element; after a failure, all elements.
  */
 final class Picker {
-    /** How long a cleaning may take. Oracle gives a little over five minutes. */
+    /** How long to wait for the cleaning of a drive. Oracle specifies a little over five minutes. */
     static final long WAIT_NANOS = Duration.ofMinutes(15).toNanos();
 
     private static final long WAIT_POLL_NANOS = Duration.ofSeconds(5).toNanos();
@@ -29,7 +29,7 @@ final class Picker {
     record Move(Element from, Element to) {}
 
     interface Plan {
-        /** Null if nothing is left to do. */
+        /** Returns the next move, or null if nothing is left to do. */
         @Nullable
         Move next(Inventory inventory) throws IOException;
     }
@@ -49,7 +49,7 @@ final class Picker {
         this.bays = bays;
     }
 
-    /** Also looks for drives that have come. */
+    /** Returns the current inventory, and searches for drives that were not found before. */
     Inventory refresh(boolean reread, BooleanSupplier cancel) throws IOException {
         takeTurn(cancel);
         try {
@@ -66,7 +66,10 @@ final class Picker {
         }
     }
 
-    /** Moves until the plan has nothing left. What a move has done is never assumed, whatever its answer. */
+    /**
+     * Makes moves until the plan has none left. The result of each move is read from the changer and never assumed,
+     * whatever the move's status was.
+     */
     void move(Plan plan, BooleanSupplier cancel) throws IOException {
         takeTurn(cancel);
         try {
@@ -142,7 +145,7 @@ final class Picker {
                         bays.known = false;
                         bays.problem(String.valueOf(e.getMessage()));
                     });
-                    // Not a TapeException, which would be held against a drive.
+                    // A TapeException would be counted against a drive, so it is wrapped.
                     throw new IOException(e.getMessage(), e);
                 }
             }
@@ -173,7 +176,10 @@ final class Picker {
         return element.full() ? element.withBarcode(bays.spellings.of(element.barcode())) : element;
     }
 
-    /** A library need not name its drive if it has only one, and so has this host. */
+    /**
+     * Fills in the identifier of a library's only drive if the library reports none. That works if this host has only
+     * one drive too.
+     */
     private Inventory withOnlyDrive(Inventory read) throws IOException {
         List<Element> drives = read.of(Element.Type.DRIVE);
         if (drives.size() != 1 || !drives.getFirst().identifier().isEmpty()) {
@@ -193,7 +199,7 @@ final class Picker {
         return device;
     }
 
-    /** Returns why there is no drive at all; else nothing. */
+    /** Opens the library's drives that are not open yet. Returns why no drive at all was found, or an empty string. */
     private String findDrives(Inventory now) throws IOException {
         List<Element> drives = now.of(Element.Type.DRIVE);
         List<String> failures = new ArrayList<>();
@@ -220,7 +226,10 @@ final class Picker {
                         + (failures.isEmpty() ? "check their power and cables" : String.join("; ", failures));
     }
 
-    /** A second path to a drive is not new. */
+    /**
+     * Returns whether a device is a drive of this library that has no bay yet. A second path to a known drive does not
+     * count.
+     */
     private boolean isNewDrive(Identity identity, List<Element> drives) {
         return identity.type() == Identity.Type.DRIVE
                 && Changer.elementOf(identity, drives).isPresent()

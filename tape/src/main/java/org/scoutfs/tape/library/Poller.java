@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Uninterruptibly;
 
-/** The library's own thread: notices changes, empties idle and drained drives, and tries failed ones again. */
+/** The library's own thread. It notices changes, empties idle and drained drives, and retries failed drives. */
 final class Poller {
     private static final long POLL_NANOS = Duration.ofSeconds(30).toNanos();
     private static final long WANTED_POLL_NANOS = Duration.ofSeconds(5).toNanos();
@@ -32,7 +32,7 @@ final class Poller {
         this.thread = host.threads().platform("tape-library", this::run);
     }
 
-    /** Until then it touches no device. */
+    /** Starts the polling. Until this call, the thread accesses no device. */
     void begin() {
         used = true;
     }
@@ -41,7 +41,10 @@ final class Poller {
         signal(() -> due = true);
     }
 
-    /** After the library was closed. A command in flight, which may take minutes, is not waited for. */
+    /**
+     * Waits briefly for the thread to end after the library was closed. Does not wait for a command in flight, which
+     * may take minutes.
+     */
     void end() {
         pollSoon();
         if (await(() -> ended, END_TIMEOUT_NANOS)) {
@@ -83,7 +86,7 @@ final class Poller {
                 }
             }
         } catch (IOException _) {
-            // The loader has reported it, and the next poll tries again.
+            // The loader has reported the failure, and the next poll tries again.
         }
     }
 
@@ -105,7 +108,7 @@ final class Poller {
 
     private void tend(Bay bay) throws IOException {
         boolean failed = bays.read(() -> !bay.problem.isEmpty());
-        // An operator's cartridge is not ejected only because its drive had failed.
+        // Without a robot, a cartridge is not ejected just because its drive had failed.
         boolean empties = bay.full && (!failed || loader instanceof Robot);
         if ((empties ? new Mounter(bays, loader, Loader.NEVER).empty(bay) : health.isReachable(bay)) && failed) {
             health.recovered(bay);

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A caller's place in the queue for drives. Fields change under the lock of {@link Bays}. */
+/** A caller's entry in the queue for drives. Fields change under the lock of {@link Bays}. */
 final class Request {
-    /** A bay for a cartridge. */
+    /** A bay that is claimed for a cartridge. */
     record Claim(Bay bay, String barcode) {}
 
     enum Goal {
         MOUNT,
-        /** Its barcode is empty. */
+        /** Mount whichever cartridge is in the drive. The request's barcode is empty. */
         MOUNT_INSERTED,
-        /** The cartridge is in no drive. */
+        /** Take the cartridge out of its drive, if it is in one. */
         TAKE_OUT
     }
 
@@ -24,13 +24,13 @@ final class Request {
     final List<String> barcodes;
     final long sinceNanos;
 
-    /** The bays that it holds. */
+    /** The bays that this request has claimed. */
     final List<Claim> claims = new ArrayList<>();
 
-    /** Whether its one claim is a bay that it has to empty, before it waits again. */
+    /** Whether the request's only claim is a bay that it must empty before it waits again. */
     boolean emptiesFirst;
 
-    /** The bays whose release would help it. */
+    /** The bays that would help this request if they became free. */
     final Set<Bay> waitsFor = new HashSet<>();
 
     private final Map<String, List<Bay>> excluded = new HashMap<>();
@@ -41,7 +41,7 @@ final class Request {
         this.sinceNanos = sinceNanos;
     }
 
-    /** The bays that are not tried for this cartridge, or not again. */
+    /** Returns the modifiable list of bays that this request must not try, or try again, for a cartridge. */
     List<Bay> excluded(String barcode) {
         return excluded.computeIfAbsent(barcode, _ -> new ArrayList<>());
     }

@@ -52,7 +52,7 @@ final class Robot implements Loader {
                 throw e;
             }
             if (!moves) {
-                // A process has ended between unloading and moving. Not each drive can pull a cartridge back in.
+                // A process has ended between unloading and moving. Not every drive can pull a cartridge back in.
                 empty(bay, cancel);
                 return false;
             }
@@ -80,12 +80,12 @@ final class Robot implements Loader {
         picker.move(inventory -> toSlot(inventory, elementOf(inventory, bay)), cancel);
     }
 
-    /** The library takes its cleaning cartridge out itself. */
+    /** Waits until the library has taken its cleaning cartridge out of a drive, which it does by itself. */
     private void awaitCleaning(Bay bay, BooleanSupplier cancel) throws IOException {
         for (long start = bays.clock.nanoTime(); bay.cleaning; picker.refresh(true, cancel)) {
             if (bays.clock.nanoTime() - start >= Picker.WAIT_NANOS) {
                 throw new MoveException("the cleaning cartridge " + bay.barcode
-                        + " stays in it; move that to its slot at the library's panel");
+                        + " stays in the drive; move it to its slot at the library's panel");
             }
             bays.pause(CLEANING_POLL_NANOS, cancel);
         }
@@ -127,7 +127,7 @@ final class Robot implements Loader {
         }
         for (Element hand : inventory.of(Element.Type.ROBOT)) {
             if (hand.full() && !hand.barcode().equals(barcode)) {
-                // Left there by a move that failed.
+                // A failed move has left a cartridge in the robot.
                 return toSlot(inventory, hand);
             }
         }
@@ -175,6 +175,6 @@ final class Robot implements Loader {
     private static IOException noSlot(Element holder) {
         return new MoveException("no slot is free for the cartridge "
                 + (holder.barcode().isEmpty() ? "in element " + holder.address() : holder.barcode())
-                + "; export another");
+                + "; export another cartridge");
     }
 }

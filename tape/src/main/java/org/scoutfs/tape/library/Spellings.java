@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Libraries report one sticker as {@code A00001L9}, {@code A00001} or {@code L9A00001}, by make and setting. This finds
- * the spelling that a store uses. Safe for all threads.
+ * Finds the spelling that a store uses for a barcode. Libraries report the same sticker as {@code A00001L9},
+ * {@code A00001} or {@code L9A00001}, depending on make and settings. Thread-safe.
  */
 public final class Spellings {
     private static final Pattern ID_LAST = Pattern.compile("(\\w{6})([JLMP][0-9A-Z])");
@@ -18,7 +18,11 @@ public final class Spellings {
 
     private final Map<String, Set<String>> bySerial = new ConcurrentHashMap<>();
 
-    /** @param mediaId empty if the barcode has none */
+    /**
+     * One way to split a barcode into serial number and media id.
+     *
+     * @param mediaId empty if the barcode has none
+     */
     private record Reading(String serial, String mediaId) {}
 
     private static List<Reading> readings(String barcode) {
@@ -34,7 +38,7 @@ public final class Spellings {
         return all;
     }
 
-    /** Whether two barcodes can be the same sticker. */
+    /** Returns whether two barcodes can be spellings of the same sticker. */
     public static boolean match(String first, String second) {
         return readings(first).stream()
                 .anyMatch(a -> readings(second).stream()
@@ -48,7 +52,7 @@ public final class Spellings {
                         .add(barcode));
     }
 
-    /** Returns the barcode itself unless exactly one other spelling of it was added. */
+    /** Returns the known spelling of a barcode if exactly one matches, otherwise the barcode itself. */
     public String of(String barcode) {
         if (bySerial.isEmpty() || bySerial.getOrDefault(barcode, Set.of()).contains(barcode)) {
             return barcode;

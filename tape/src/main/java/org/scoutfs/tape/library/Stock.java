@@ -10,24 +10,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.scoutfs.libc.ShownText;
 
-/** Which cartridges are there, stuck or wanted. Used under the lock of {@link Bays}. */
+/** Tracks which cartridges are present, stuck or wanted. Used under the lock of {@link Bays}. */
 final class Stock {
     private static final long WANTED_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** The rest of a cartridge doubles so often, which makes it about a day. */
+    /** How often the pause of a cartridge that does not load can double. The longest pause is about a day. */
     private static final int MAX_DOUBLINGS = 7;
 
-    /** @param inDrive whether it does not come out of a drive; else it does not load */
+    /**
+     * Why a cartridge is stuck, and when it is tried again.
+     *
+     * @param inDrive true if it does not come out of a drive; false if it does not load
+     */
     private record Stuck(String why, long retryNanos, boolean inDrive) {}
 
-    /** @param goodLoads of all cartridges, when it last failed */
+    /**
+     * The history of a cartridge's failed loads.
+     *
+     * @param goodLoads the number of successful loads of all cartridges at the time of its last failure
+     */
     private record LoadFailures(int doublings, long goodLoads) {}
 
     List<String> inMailSlots = List.of();
     List<LeftOut> leftOut = List.of();
 
     /**
-     * A cartridge that is there, and cannot be mounted.
+     * A cartridge that is in the library, but cannot be mounted.
      *
      * @param barcode empty if it has none
      * @param text a sentence that says why
@@ -41,7 +49,7 @@ final class Stock {
     private Set<String> found = Set.of();
     private Set<String> present = Set.of();
 
-    /** Sorted, and never changed. */
+    /** Returns the barcodes of the cartridges that can be mounted, as a sorted, immutable set. */
     Set<String> present() {
         return present;
     }
@@ -63,7 +71,8 @@ final class Stock {
     }
 
     /**
-     * Such a cartridge may harm each drive that it visits. It rests longer each time, if others have loaded in between.
+     * Stops using a cartridge that does not load for a while, because it may harm each drive that tries it. The pause
+     * doubles each time, if other cartridges have loaded in between.
      */
     void setAside(String barcode, String why, long now, long restNanos) {
         LoadFailures before = loadFailures.get(barcode);
@@ -79,7 +88,7 @@ final class Stock {
         loadFailures.remove(barcode);
     }
 
-    /** It has come out of its drive. */
+    /** Notes that a stuck cartridge has come out of its drive. */
     void unstick(String barcode) {
         if (stuck.containsKey(barcode) && stuck.get(barcode).inDrive) {
             stuck.remove(barcode);
@@ -92,7 +101,7 @@ final class Stock {
         renew();
     }
 
-    /** Stuck cartridges whose time is up may be tried again, but for those in these drives. */
+    /** Allows stuck cartridges whose pause is over to be tried again, except those in failed drives. */
     void retryStuck(long now, List<String> inFailedDrives) {
         if (stuck.entrySet()
                 .removeIf(
@@ -105,7 +114,7 @@ final class Stock {
         return List.copyOf(stuck.keySet());
     }
 
-    /** Returns whether it is absent and was not wanted yet. */
+    /** Notes that a cartridge is wanted. Returns true if it is absent and was not wanted before. */
     boolean want(String barcode, long now) {
         expire(now);
         return !present.contains(barcode) && wantedNanos.put(barcode, now) == null;

@@ -4,18 +4,24 @@ import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** The one way to find devices. Safe for all threads. */
+/** Lists and opens the tape devices of a host. All code finds devices through it. Thread-safe. */
 public interface ScsiBus {
-    /** The advice for a device that is open. */
+    /** The advice in error messages about a device that is already open. */
     String IN_USE = "stop the program that uses it. A library serves one volume: partition it for a second one";
 
-    /** The tape drives and changers, without opening one. A name may be another device's after a reboot. */
+    /**
+     * Returns the names of the tape drives and changers, without opening any. After a reboot, a name may belong to
+     * another device.
+     */
     List<String> names() throws IOException;
 
-    /** Sends no command. Fails at once if the device is open, here or in another process. */
+    /**
+     * Opens a device without sending a command. Fails at once if the device is already open, in this or another
+     * process.
+     */
     ScsiDevice open(String name) throws IOException;
 
-    /** Linux's sg driver, unless the class path has a provider of this interface. */
+    /** Returns the bus of Linux's sg driver, unless the class path has a provider of this interface. */
     static ScsiBus ofHost() {
         return ServiceLoader.load(ScsiBus.class).findFirst().orElseGet(SgBus::new);
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 
-/** One logical unit. One thread at a time may use it. */
+/** One SCSI logical unit, such as a drive or a changer. Not thread-safe. */
 public interface ScsiDevice extends Closeable {
     /** Which way the data of a command goes. */
     enum Direction {
@@ -18,8 +18,8 @@ public interface ScsiDevice extends Closeable {
      * What the device answered.
      *
      * @param status the status byte
-     * @param sense as the device sent it; empty if it sent none
-     * @param transferredBytes all that was asked for, if the adapter does not count
+     * @param sense the sense data as the device sent it; empty if it sent none
+     * @param transferredBytes the number of bytes transferred; the requested length if the adapter does not count them
      */
     record Result(int status, byte[] sense, int transferredBytes) {
         public static final int GOOD = 0x00;
@@ -29,10 +29,10 @@ public interface ScsiDevice extends Closeable {
         public static final int TASK_SET_FULL = 0x28;
     }
 
-    /** For messages, such as {@code /dev/sg3}. */
+    /** Returns the device's name for messages, such as {@code /dev/sg3}. */
     String name();
 
-    /** The most that one command can transfer. */
+    /** Returns the maximum number of bytes that one command can transfer. */
     int maxTransferBytes();
 
     /**

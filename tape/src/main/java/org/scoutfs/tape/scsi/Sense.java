@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record Sense(
         Key key, int code, boolean deferred, boolean filemark, boolean endOfMedium, boolean wrongLength, long residue) {
-    /** In the order of their numbers. */
+    /** The sense keys, in the order of their numbers. */
     public enum Key {
         NO_SENSE,
         RECOVERED_ERROR,
@@ -43,7 +43,7 @@ public record Sense(
     private static final Key[] KEYS = Key.values();
     private static final int HEADER_BYTES = 8;
 
-    /** Empty if these bytes are not sense data, or too few. */
+    /** Parses sense data. Returns nothing if the bytes are not sense data, or are incomplete. */
     public static Optional<Sense> parse(byte[] bytes) {
         if (bytes.length < HEADER_BYTES) {
             return Optional.empty();
@@ -67,7 +67,7 @@ public record Sense(
         for (int at = HEADER_BYTES; at < end; ) {
             int length = at + 1 < end ? 2 + (data.get(at + 1) & 0xff) : 2;
             if (at + length > end) {
-                // What is cut off may be the filemark or the length of a block.
+                // The truncated descriptor may have held the filemark flag or the length of a block.
                 return Optional.empty();
             }
             if (data.get(at) == 0x00 && length >= 12 && data.get(at + 2) < 0) {
@@ -96,13 +96,13 @@ public record Sense(
         return code >> 8;
     }
 
-    /** Key, code and qualifier as makers' manuals list them: {@code 3/11/00}. */
-    @SuppressWarnings("EnumOrdinal") // the numbers of the standard
+    /** Returns key, code and qualifier as the makers' manuals list them, such as {@code 3/11/00}. */
+    @SuppressWarnings("EnumOrdinal") // the ordinals are the numbers in the standard
     public String number() {
         return "%X/%02X/%02X".formatted(key.ordinal(), asc(), code & 0xff);
     }
 
-    /** As in {@code medium error, sense 3/11/00}. */
+    /** Returns a text such as {@code medium error, sense 3/11/00}. */
     @Override
     public String toString() {
         return (deferred ? "deferred " : "")

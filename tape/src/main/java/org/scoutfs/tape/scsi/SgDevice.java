@@ -23,11 +23,11 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
 /**
- * A device of Linux's sg driver, which no other process of this host can open meanwhile.
+ * A device of Linux's sg driver. While it is open, no other process on this host can open it.
  *
- * <p>Requests are those of the ioctl SG_IO, but in its two halves: write(2) sends one, read(2) waits for it. The ioctl
- * itself is restarted after a signal, even after SIGSTOP and SIGCONT, and then sends its command a second time: a block
- * would be on the tape twice, or a file skipped. A restarted read only goes on waiting.
+ * <p>Requests have the format of the ioctl SG_IO, but are made in two steps: write(2) sends one, and read(2) waits for
+ * it. The ioctl itself is restarted after a signal, even after SIGSTOP and SIGCONT, and then sends its command a second
+ * time: a block would be written twice, or a file skipped. A restarted read just continues to wait.
  */
 public final class SgDevice implements ScsiDevice {
     private static final CFunction IOCTL = CFunction.ofInt("ioctl");
@@ -43,7 +43,7 @@ public final class SgDevice implements ScsiDevice {
     private static final int S_IFCHR = 0020000;
     private static final int CLOSED = -1;
 
-    /** The longest block of LTO. */
+    /** The transfer size that is requested from the driver: the longest block that LTO allows. */
     private static final int WANTED_TRANSFER_BYTES = 8 << 20;
 
     private final String name;
@@ -59,17 +59,17 @@ public final class SgDevice implements ScsiDevice {
     }
 
     /**
-     * Sends no command, and does not wait for another user.
+     * Opens a device exclusively. Sends no command, and does not wait for another user.
      *
-     * @throws FsException with EBUSY if it is in use
+     * @throws FsException with EBUSY if the device is in use
      */
     public static SgDevice open(Path path) throws FsException, IOException {
         String name = ShownText.of(NameText.of(path));
-        // Before opening: merely closing /dev/st0 rewinds its tape.
+        // Checked before opening, because merely closing /dev/st0 rewinds its tape.
         requireSg(path, name);
         SgDevice device = new SgDevice(name, openNode(path, O_RDWR | O_EXCL));
         try {
-            // Again, since a request written to anything else would be stored there.
+            // Checked again, because a request written to any other kind of file would be stored in it.
             requireSg(Path.of("/proc/self/fd/" + device.fd), name);
             device.prepare();
             return device;
@@ -80,8 +80,8 @@ public final class SgDevice implements ScsiDevice {
     }
 
     /**
-     * As {@link #open}, for moving a tape. The st driver ignores that an sg device is open, but has one user at a time:
-     * so its device is held, too. Opening that may consume a unit attention.
+     * Opens a device like {@link #open}, for moving a tape. The st driver ignores that an sg device is open, but allows
+     * only one user, so the drive's st device is kept open too. Opening it may consume a unit attention.
      */
     public static SgDevice openDrive(Path path) throws FsException, IOException {
         SgDevice device = open(path);
@@ -98,8 +98,8 @@ public final class SgDevice implements ScsiDevice {
     }
 
     /**
-     * The st driver also refuses a drive that is reserved or has a bad cartridge. Such a one is still needed to unload
-     * it.
+     * Keeps the drive's st device open, and ignores EIO. The st driver returns that for a drive that is reserved or has
+     * a bad cartridge, but the drive is still needed to unload the cartridge.
      */
     private void hold(Path tapeNode) throws FsException {
         try {
@@ -142,7 +142,10 @@ public final class SgDevice implements ScsiDevice {
         throw new FsException(errno, "cannot open '" + ShownText.of(NameText.of(path)) + "': " + errno.text() + advice);
     }
 
-    /** The driver reserves as much of a buffer as the adapter can transfer at once. */
+    /**
+     * Makes the device blocking, and finds the maximum transfer size: the driver reserves only as large a buffer as the
+     * adapter can transfer at once.
+     */
     private void prepare() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment size = arena.allocateFrom(JAVA_INT, WANTED_TRANSFER_BYTES);
@@ -189,7 +192,7 @@ public final class SgDevice implements ScsiDevice {
             result = READ.transfer(fd, header.memory, SgHeader.BYTES, 0);
         } while (result == -Errno.EINTR.number());
         if (result < 0) {
-            // Its answer would be taken for that of the next command.
+            // Otherwise this command's answer would be taken for the answer to the next one.
             close();
         }
         check(result, "waiting for the answer");

@@ -31,7 +31,11 @@ final class SgHeader {
     private final MemorySegment command = memory.asSlice(BYTES, CDB_BYTES);
     private final MemorySegment sense = memory.asSlice(BYTES + CDB_BYTES);
 
-    /** @param data native */
+    /**
+     * Fills in the request for a command.
+     *
+     * @param data must be native memory
+     */
     void prepare(byte[] cdb, Direction direction, MemorySegment data, Duration timeout) {
         memory.fill((byte) 0);
         command.copyFrom(MemorySegment.ofArray(cdb));
@@ -53,7 +57,11 @@ final class SgHeader {
         memory.set(JAVA_INT, 40, Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
     }
 
-    /** @throws IOException if adapter or driver failed: the status then says nothing */
+    /**
+     * Returns the outcome of the command.
+     *
+     * @throws IOException if the adapter or the driver has failed; the status is then meaningless
+     */
     Result result() throws IOException {
         int status = memory.get(JAVA_BYTE, 64) & 0xff;
         int senseBytes = Math.min(SENSE_BYTES, memory.get(JAVA_BYTE, 67) & 0xff);

@@ -18,7 +18,9 @@ public final class SgNodes {
 
     private SgNodes() {}
 
-    /** By number; none if the module sg is not loaded. */
+    /**
+     * Returns the sg devices of all drives and changers, sorted by number. Returns none if the module sg is not loaded.
+     */
     public static List<Path> find() throws IOException {
         return find(CLASS);
     }
@@ -42,7 +44,7 @@ public final class SgNodes {
         return nodes;
     }
 
-    /** The device of the st driver for the same drive that does not rewind, if this host has one. */
+    /** Returns the non-rewinding st device of the same drive, if this host has one. */
     static Optional<Path> tapeNodeOf(long sgMinor) throws IOException {
         return names(CLASS.resolve("sg" + sgMinor + "/device/scsi_tape"), "nst\\d+").stream()
                 .map(DEV::resolve)

@@ -1,8 +1,8 @@
 /**
- * How a command gets to a SCSI device and its answer back, and nothing about what commands mean.
+ * Carries commands to a SCSI device and answers back, without knowing what the commands mean.
  *
- * <p>{@link org.scoutfs.tape.scsi.ScsiDevice} is the only way to a device, so tests put simulated and emulated devices
- * under all other code. See docs/dev/tape.md.
+ * <p>{@link org.scoutfs.tape.scsi.ScsiDevice} is the only way to reach a device, so tests can run all other code on
+ * simulated and emulated devices. See docs/dev/tape.md.
  */
 @NullMarked
 package org.scoutfs.tape.scsi;

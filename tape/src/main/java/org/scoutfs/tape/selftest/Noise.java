@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.SplittableRandom;
 
 /**
- * The contents of test files, as fast as memory. They repeat, but too far apart for a drive to compress them, and with
- * a prime period, so that a block in the wrong place differs.
+ * Generates the contents of test files at the speed of memory. The bytes repeat, but too far apart for a drive to
+ * compress them, and with a prime period, so that a block at the wrong offset is noticed.
  */
 final class Noise {
     private static final int PERIOD_BYTES = 1_048_573;
@@ -19,7 +19,7 @@ final class Noise {
         period = MemorySegment.ofArray(bytes);
     }
 
-    /** The bytes of a file from an offset on: at least one, and at most {@code maxBytes}. */
+    /** Returns the bytes of a test file at an offset: at least one, and at most {@code maxBytes}. */
     MemorySegment at(long inode, long offset, long maxBytes) {
         long start = (inode * SHIFT_BYTES + offset) % PERIOD_BYTES;
         return period.asSlice(start, Math.min(maxBytes, PERIOD_BYTES - start));

@@ -31,13 +31,18 @@ import org.scoutfs.tape.device.TapeException;
 
 /** One run of {@code scoutfs tape selftest}. */
 public final class Selftest {
-    /** No store has this id, so no store's cartridge is taken for a former selftest's. */
+    /**
+     * The store id in the label of a selftest. No real store has this id, so a store's cartridge is never mistaken for
+     * that of an earlier selftest.
+     */
     public static final String STORE = "selftest";
 
     private static final String BARCODE = "SELFTEST";
     private static final int LARGE_FILES = 3;
     private static final int SMALL_FILES = 20;
-    /** A piece that is begun is written to its end, also after a stop. */
+    /**
+     * The size of a piece. It is small, because a piece that was begun is written to its end even after a stop request.
+     */
     private static final long PIECE_BYTES = 256 << 20;
 
     private static final Duration FOR_OPERATOR = Duration.ofMinutes(10);
@@ -51,7 +56,7 @@ public final class Selftest {
     private long files;
     private long writtenBytes;
 
-    /** @param report is given the name and the outcome of each step as it ends */
+    /** @param report receives the name and the outcome of each step as it ends */
     public Selftest(Host host, Drive drive, Stop stop, BiConsumer<String, String> report) {
         this.host = host;
         this.drive = drive;
@@ -61,11 +66,11 @@ public final class Selftest {
     }
 
     /**
-     * Returns if all steps have passed. The cartridge stays loaded.
+     * Runs all steps, and returns normally if they pass. The cartridge stays loaded.
      *
      * @param sizeBytes how much to write for measuring the rate
-     * @throws RefusedException if the cartridge is neither blank nor a former selftest's; it is unchanged
-     * @throws InterruptedIOException after a stop; what was written ends with a filemark
+     * @throws RefusedException if the cartridge is neither blank nor from an earlier selftest; it is then unchanged
+     * @throws InterruptedIOException after a stop request; what was written ends with a filemark
      */
     public void run(long sizeBytes) throws IOException {
         Identity identity = drive.identity();
@@ -135,11 +140,11 @@ public final class Selftest {
     private void readByNumber(Cartridge cartridge) throws IOException {
         long start = now();
         long readBytes = 0;
-        for (TarFile archive : archives) {
-            TarLocation place = archive.place();
+        for (TarFile tarFile : archives) {
+            TarLocation location = tarFile.place();
             TarLocation numberOnly = new TarLocation(
-                    place.labelling(), place.fileNumber(), place.id(), TarLocation.UNKNOWN, place.blocks());
-            for (Member member : archive.members()) {
+                    location.labelling(), location.fileNumber(), location.id(), TarLocation.UNKNOWN, location.blocks());
+            for (Member member : tarFile.members()) {
                 readBytes += verify(cartridge, numberOnly, member);
             }
         }
@@ -149,29 +154,29 @@ public final class Selftest {
         report.accept("read by number", rate(readBytes, start));
     }
 
-    /** Asks the drive itself: a cartridge's reader would make up for a wrong LOCATE in silence. */
+    /** Tests LOCATE on the drive directly, because {@link Cartridge} would silently correct a wrong LOCATE. */
     private void locate(Label label) throws IOException {
         List<Long> nanos = new ArrayList<>();
-        for (TarFile archive : archives.reversed()) {
+        for (TarFile tarFile : archives.reversed()) {
             stop.check();
-            TarLocation place = archive.place();
+            TarLocation location = tarFile.place();
             long start = now();
-            if (place.position() == TarLocation.UNKNOWN || !drive.locate(place.position())) {
+            if (location.position() == TarLocation.UNKNOWN || !drive.locate(location.position())) {
                 report.accept("read by LOCATE", "not supported");
                 return;
             }
             nanos.add(now() - start);
             MemorySegment located = nextBlock(label);
             drive.rewind();
-            drive.spaceFilemarks(place.fileNumber());
+            drive.spaceFilemarks(location.fileNumber());
             if (located.mismatch(nextBlock(label)) != -1) {
-                throw new IOException(drive.name() + ": LOCATE to block " + place.position()
-                        + " does not lead to tape file " + place.fileNumber() + ", which was written there");
+                throw new IOException(drive.name() + ": LOCATE to block " + location.position()
+                        + " does not lead to tape file " + location.fileNumber() + ", which was written there");
             }
         }
         Cartridge cartridge = Cartridge.open(drive, STORE);
-        for (TarFile archive : archives.reversed()) {
-            verify(cartridge, archive.place(), archive.members().getFirst());
+        for (TarFile tarFile : archives.reversed()) {
+            verify(cartridge, tarFile.place(), tarFile.members().getFirst());
         }
         report.accept("read by LOCATE", nanos.size() + " archives, longest seek " + seconds(Collections.max(nanos)));
     }
@@ -214,8 +219,8 @@ public final class Selftest {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        if (!found.equals(archives.stream().map(archive -> archive.place().id()).toList())) {
-            throw new IOException(drive.name() + ": the " + found.size() + " archives on the cartridge are not the "
+        if (!found.equals(archives.stream().map(tarFile -> tarFile.place().id()).toList())) {
+            throw new IOException(drive.name() + ": the " + found.size() + " tar files on the cartridge are not the "
                     + archives.size() + " that were written");
         }
         report.accept("scan", found.size() + " sound archives with " + files + " files");
@@ -283,21 +288,28 @@ public final class Selftest {
         }
     }
 
-    /** @return how many bytes were compared */
-    private long verify(Cartridge cartridge, TarLocation place, Member member) throws IOException {
+    /**
+     * Reads a member and compares it with the generated contents.
+     *
+     * @return the number of bytes compared
+     */
+    private long verify(Cartridge cartridge, TarLocation location, Member member) throws IOException {
         long[] compared = {0};
-        cartridge.read(place, member, (offset, bytes) -> {
+        cartridge.read(location, member, (offset, bytes) -> {
             stop.check();
             if (!noise.matches(member.file().inode(), offset, bytes)) {
-                throw new IOException(drive.name() + ": " + member.file().path() + " in tape file " + place.fileNumber()
-                        + " differs from what was written, from byte " + offset + " on");
+                throw new IOException(drive.name() + ": " + member.file().path() + " in tape file "
+                        + location.fileNumber() + " differs from what was written, from byte " + offset + " on");
             }
             compared[0] += bytes.byteSize();
         });
         return compared[0];
     }
 
-    /** Also after a failure, which it must not hide. */
+    /**
+     * Reports recovered errors and TapeAlert flags. It also runs after a failure, so it must not throw and hide that
+     * failure.
+     */
     private void reportHealth() {
         report.accept("recovered errors", Long.toString(drive.recoveredErrors()));
         String text;

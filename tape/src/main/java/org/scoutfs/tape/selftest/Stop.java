@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** A request to end a selftest early. It interrupts only waits for a cartridge, never writing. Safe for all threads. */
+/** A request to end a selftest early. It interrupts only waits for a cartridge, never writing. Thread-safe. */
 public final class Stop {
     interface Wait {
         void run() throws IOException;

@@ -1,4 +1,4 @@
-/** A trial of one drive with one scratch cartridge, through the code that writes and reads all cartridges. */
+/** Tests one drive with one scratch cartridge, using the same code that writes and reads all cartridges. */
 @NullMarked
 package org.scoutfs.tape.selftest;
 

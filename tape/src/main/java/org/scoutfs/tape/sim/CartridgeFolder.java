@@ -14,9 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps a simulated cartridge in a folder. Each tape file is a file that tar can read, from {@code 00000} on.
- * {@code blocks} has the length of each block in four bytes, and 0 for a filemark. An empty file {@code protected} is
- * the tab.
+ * Keeps a simulated cartridge in a folder. Each tape file is a file that tar can read, numbered from {@code 00000}. The
+ * file {@code blocks} holds the length of each block in four bytes, with 0 for a filemark. An empty file
+ * {@code protected} stands for the write-protect tab.
  */
 final class CartridgeFolder {
     private final Path folder;
@@ -35,7 +35,10 @@ final class CartridgeFolder {
                 .asIntBuffer();
     }
 
-    /** The list of blocks comes last, so a kill leaves no entry without its bytes. An empty block is a filemark. */
+    /**
+     * Appends a block; an empty block is a filemark. The list of blocks is written last, so a kill leaves no entry
+     * without its bytes.
+     */
     void append(int file, long offset, MemorySegment block) {
         try (FileChannel out = FileChannel.open(pathOf(file), CREATE, WRITE)) {
             out.truncate(offset).position(offset);
@@ -52,7 +55,7 @@ final class CartridgeFolder {
         }
     }
 
-    /** Removes all from a block on, which is in the tape file {@code file}. */
+    /** Removes all blocks from a position onwards. The position must be in the tape file {@code file}. */
     void cutAt(int position, int file) {
         try (FileChannel blocks = FileChannel.open(folder.resolve("blocks"), CREATE, WRITE)) {
             blocks.truncate(4L * position);
@@ -64,7 +67,10 @@ final class CartridgeFolder {
         }
     }
 
-    /** Returns false if the file is missing or too short, which stands for a damaged spot. */
+    /**
+     * Reads bytes of a tape file. Returns false if its file is missing or too short, which stands for a damaged spot on
+     * the tape.
+     */
     boolean read(int file, long offset, MemorySegment into) {
         try (FileChannel in = FileChannel.open(pathOf(file))) {
             ByteBuffer bytes = into.asByteBuffer();

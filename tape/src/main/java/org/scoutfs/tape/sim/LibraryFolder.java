@@ -35,12 +35,12 @@ import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.scsi.ScsiDevice;
 
 /**
- * A {@link SimulatedLibrary} that lives in a folder, so that the commands and the agent can use it one after the other.
- * Its cartridges are the folders in {@code cartridges}: to move one in or out is to insert or remove a cartridge. The
- * process that has a device open has all of them. Safe for all threads.
+ * A {@link SimulatedLibrary} that is kept in a folder, so that commands and the agent can use it one after the other.
+ * Its cartridges are the folders in {@code cartridges}: moving a folder in or out inserts or removes a cartridge. A
+ * process that has one device open excludes other processes from all devices. Thread-safe.
  */
 public final class LibraryFolder implements ScsiBus {
-    /** The variable of the environment that names such a folder. */
+    /** The environment variable that names the folder of a simulated library. */
     public static final String VARIABLE = "SCOUTFS_TAPE_FOLDER";
 
     private static final int MAX_DRIVES = 16;
@@ -53,10 +53,10 @@ public final class LibraryFolder implements ScsiBus {
     private static final Pattern PLACE = Pattern.compile("(\\d{1,5}) (\\S+)");
     private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9_-]{1,32}");
 
-    /** The room behind the early warning, which holds the largest piece of a file. */
+    /** The space after the early warning. It is enough for the largest piece of a file. */
     private static final long BEHIND_WARNING_BYTES = 2L << 30;
 
-    /** One for each folder: closing a second channel to its lock would end the lock. */
+    /** The only instance for each folder. Closing a second channel to the lock file would drop the lock. */
     private static final Map<Path, LibraryFolder> ALL = new ConcurrentHashMap<>();
 
     private final Path folder;
@@ -66,14 +66,14 @@ public final class LibraryFolder implements ScsiBus {
 
     private record Settings(int drives, long cartridgeBytes) {}
 
-    /** What this process has while a device is open. */
+    /** The resources that this process holds while any device is open. */
     private record Session(FileChannel lockFile, Host host, SimulatedLibrary library, Settings settings) {}
 
     private LibraryFolder(Path folder) {
         this.folder = folder;
     }
 
-    /** Returns the library in the folder that the environment names, and else the devices of this host. */
+    /** Returns the simulated library if the environment names its folder, otherwise the devices of this host. */
     public static ScsiBus orDevicesOfHost() {
         String named = System.getenv(VARIABLE);
         return named == null || named.isEmpty() ? ScsiBus.ofHost() : of(NameText.path(named));
@@ -194,7 +194,7 @@ public final class LibraryFolder implements ScsiBus {
         Files.move(next, folder.resolve("places"), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Does what an operator has done to the folder. */
+    /** Inserts and removes cartridges to match the folders that an operator has moved in or out. */
     private void followFolder(Session open) throws IOException {
         Set<String> barcodes = barcodes();
         for (SimulatedCartridge cartridge : open.library.places().values()) {

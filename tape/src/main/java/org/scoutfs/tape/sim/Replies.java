@@ -8,7 +8,10 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.tape.scsi.ScsiDevice.Result;
 
-/** What drives and changers answer alike. A sense is written as {@code 0xK_AA_QQ}: key, code, qualifier. */
+/**
+ * Builds the answers that simulated drives and changers have in common. A sense code is written as {@code 0xK_AA_QQ}:
+ * key, code, qualifier.
+ */
 final class Replies {
     static final int FILEMARK = 0x80;
     static final int END_OF_MEDIUM = 0x40;
@@ -77,7 +80,7 @@ final class Replies {
         return value;
     }
 
-    /** As a command in flight, this outlasts an interrupt. */
+    /** Lets simulated time pass. Like a real command in flight, the wait is not ended by an interrupt. */
     static void pass(HostClock clock, long nanos) {
         long end = clock.nanoTime() + nanos;
         if (nanos > 0) {

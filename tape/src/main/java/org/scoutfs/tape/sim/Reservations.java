@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.scoutfs.tape.scsi.ScsiDevice.Result;
 
-/** The exclusive persistent reservation of one drive, as SPC has it. A port stands for a path from a host. */
+/**
+ * Simulates the exclusive persistent reservation of one drive, as SPC defines it. A port stands for a path from a host.
+ */
 final class Reservations {
     static final Result CONFLICT = new Result(Result.RESERVATION_CONFLICT, new byte[0], 0);
     private static final int NONE = -1;

@@ -22,13 +22,19 @@ public final class SimulatedBus implements ScsiBus {
         this.users = users;
     }
 
-    /** The process is gone: none of its commands arrives any more, and the next can open the devices. */
+    /**
+     * Simulates the death of the process: none of its commands arrives any more, and the next process can open the
+     * devices.
+     */
     public void kill() {
         killed = true;
         users.values().removeIf(handle -> handle.bus().equals(this));
     }
 
-    /** Also after {@link SimulatedDrive.Fault#KILL} has struck one of its commands. */
+    /**
+     * Returns whether the process was killed, by {@link #kill} or by {@link SimulatedDrive.Fault#KILL} during one of
+     * its commands.
+     */
     public boolean isKilled() {
         return killed;
     }
@@ -54,7 +60,7 @@ public final class SimulatedBus implements ScsiBus {
         return handle;
     }
 
-    /** Dead for good once its device was unplugged. */
+    /** An open device. Once the device is unplugged, this handle never works again. */
     final class Handle implements ScsiDevice {
         private final ScsiDevice device;
 

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A row of blocks and filemarks. Tests change it only while no command is in flight. */
+/**
+ * A simulated cartridge: a sequence of blocks and filemarks. Tests may change it only while no command is in flight.
+ */
 public final class SimulatedCartridge {
     public static final long LTO9_BYTES = 18_000_000_000_000L;
 
@@ -21,8 +23,10 @@ public final class SimulatedCartridge {
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[HEAD_BYTES]);
 
     /**
+     * One block or filemark on the tape.
+     *
      * @param length 0 for a filemark
-     * @param kept the first bytes; zeros follow
+     * @param kept the first bytes of the block; the rest are zeros
      */
     record Recorded(int length, byte[] kept, int file, long endBytes, boolean readable) {
         boolean isFilemark() {
@@ -40,16 +44,16 @@ public final class SimulatedCartridge {
     boolean partitioned;
     int loads;
 
-    /** So many objects were on the tape when the drive last said that its buffer is empty. */
+    /** The number of blocks and filemarks that were on the tape when the drive last reported an empty buffer. */
     int flushed;
 
     private final String barcode;
     private boolean keepsContents = true;
 
-    /** Null if it is in memory. */
+    /** The folder that holds the blocks; null if they are kept in memory. */
     private @Nullable CartridgeFolder folder;
 
-    /** With a folder, the bytes before each tape file. */
+    /** For each tape file, the number of bytes before it. Used only with a folder. */
     private final List<Long> fileStarts = new ArrayList<>(List.of(0L));
 
     public SimulatedCartridge(String barcode) {
@@ -62,7 +66,7 @@ public final class SimulatedCartridge {
         this.capacityBytes = capacityBytes;
     }
 
-    /** Makes one whose blocks are in a folder. */
+    /** Returns a cartridge whose blocks are kept in a folder. */
     static SimulatedCartridge in(Path path, long earlyWarningBytes, long capacityBytes) throws IOException {
         SimulatedCartridge cartridge =
                 new SimulatedCartridge(path.getFileName().toString(), earlyWarningBytes, capacityBytes);
@@ -78,7 +82,10 @@ public final class SimulatedCartridge {
         return barcode;
     }
 
-    /** For huge runs: of each tape file only the first 4 KiB are kept, which have label or header. */
+    /**
+     * Makes the cartridge keep only the first 4 KiB of each tape file, which hold the label or header. This saves
+     * memory in huge test runs.
+     */
     public SimulatedCartridge withoutContents() {
         keepsContents = false;
         return this;
@@ -88,17 +95,20 @@ public final class SimulatedCartridge {
         writeProtected = on;
     }
 
-    /** Neither a drive nor the robot gets it out of where it is. */
+    /** Sets whether the cartridge is stuck, so that neither a drive nor the robot can move it. */
     public void setStuck(boolean on) {
         stuck = on;
     }
 
-    /** If it is not, each drive fails to thread it, as with a broken leader. */
+    /** Sets whether the cartridge can be loaded. If not, every drive fails to thread it, as with a broken leader. */
     public void setLoadable(boolean on) {
         loadable = on;
     }
 
-    /** Gives it the two partitions of LTFS. Until it is formatted, the early warning comes after a hundredth of it. */
+    /**
+     * Gives the cartridge the two partitions of LTFS. Until it is formatted, the early warning comes after a hundredth
+     * of its capacity.
+     */
     public void partition() {
         partitioned = true;
     }
@@ -111,7 +121,7 @@ public final class SimulatedCartridge {
         return partitioned ? earlyWarningBytes / 100 : earlyWarningBytes;
     }
 
-    /** Reads the beginning of a block. Returns false if it is damaged. */
+    /** Reads the beginning of a block. Returns false if the block is damaged. */
     boolean read(int position, MemorySegment into) {
         Recorded block = objects.get(position);
         if (folder != null) {
@@ -123,7 +133,7 @@ public final class SimulatedCartridge {
         return block.readable;
     }
 
-    /** A medium error for each read of this block or filemark. */
+    /** Makes every read of the block or filemark at a position fail with a medium error. */
     public void damage(long position) {
         Recorded old = objects.get((int) position);
         objects.set((int) position, new Recorded(old.length, old.kept, old.file, old.endBytes, false));
@@ -133,7 +143,7 @@ public final class SimulatedCartridge {
         return objects.stream().anyMatch(object -> !object.readable);
     }
 
-    /** Changes a byte so that the drive does not notice. */
+    /** Changes a byte of a block without the drive noticing. */
     public void corrupt(long position, int offset) {
         Recorded old = objects.get((int) position);
         byte[] changed = Arrays.copyOf(old.kept, old.length);
@@ -141,7 +151,9 @@ public final class SimulatedCartridge {
         objects.set((int) position, new Recorded(old.length, changed, old.file, old.endBytes, old.readable));
     }
 
-    /** Moves the tape files apart, to random places in so many bytes, as if others lay between them. */
+    /**
+     * Spreads the tape files to random offsets within the given number of bytes, as if other files lay between them.
+     */
     public void spread(long bytes, Random random) {
         long[] gaps = random.longs(filemarks(), 0, bytes).sorted().toArray();
         objects.replaceAll(old -> {
@@ -155,7 +167,7 @@ public final class SimulatedCartridge {
         return loads;
     }
 
-    /** Blocks and filemarks. */
+    /** Returns the number of blocks and filemarks. */
     public int size() {
         return objects.size();
     }
@@ -168,7 +180,7 @@ public final class SimulatedCartridge {
         return bytesBefore(size());
     }
 
-    /** What {@code dd} would read of a tape file. */
+    /** Returns the bytes of a tape file, as {@code dd} would read them. */
     public byte[] tapeFile(int number) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (Recorded object : objects) {
@@ -179,17 +191,20 @@ public final class SimulatedCartridge {
         return bytes.toByteArray();
     }
 
-    /** The tape files that a drive has confirmed, each with its filemark. */
+    /** Returns the number of tape files that a drive has confirmed, including their filemarks. */
     public int confirmedFiles() {
         return fileAt(flushed);
     }
 
-    /** Whether it is confirmed, or ends in a bad block, which no reader can tell from a bad filemark. */
+    /**
+     * Returns whether a tape file is confirmed, or ends in a bad block, which no reader can distinguish from a bad
+     * filemark.
+     */
     public boolean isOnTape(int file) {
         return file < confirmedFiles() || file == confirmedFiles() && flushed > 0 && !objects.get(flushed - 1).readable;
     }
 
-    /** Of the first block of a tape file. */
+    /** Returns the position of the first block of a tape file. */
     public int positionOf(int file) {
         int position = 0;
         while (position < size() && objects.get(position).file < file) {
@@ -198,7 +213,10 @@ public final class SimulatedCartridge {
         return position;
     }
 
-    /** Reads without a drive. Returns false for a bad block, and unless the file is on tape and has these bytes. */
+    /**
+     * Reads bytes of a tape file without a drive. Returns false if they are in a bad block, or if the file is not on
+     * tape or is too short.
+     */
     public boolean peek(int file, long offset, MemorySegment to) {
         if (!isOnTape(file)) {
             return false;
@@ -233,7 +251,7 @@ public final class SimulatedCartridge {
         return before.file + (before.isFilemark() ? 1 : 0);
     }
 
-    /** An empty block is a filemark. */
+    /** Appends a block. An empty block stands for a filemark. */
     void append(MemorySegment block) {
         if (folder != null) {
             folder.append(filemarks(), usedBytes() - fileStarts.getLast(), block);
@@ -260,7 +278,7 @@ public final class SimulatedCartridge {
         }
     }
 
-    /** Returns what is cut off. */
+    /** Removes all blocks and filemarks from a position onwards, and returns them. */
     List<Recorded> cutAt(int position) {
         List<Recorded> tail = objects.subList(position, size());
         List<Recorded> cut = List.copyOf(tail);

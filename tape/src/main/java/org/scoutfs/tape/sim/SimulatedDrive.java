@@ -21,7 +21,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.sim.SimulatedCartridge.Recorded;
 
-/** A drive that follows SSC, with blocks of variable length in one partition. Safe for all threads. */
+/** A simulated drive that follows SSC, with blocks of variable length in one partition. Thread-safe. */
 public final class SimulatedDrive implements ScsiDevice {
     public static final int REWIND = 0x01;
     public static final int READ = 0x08;
@@ -40,21 +40,24 @@ public final class SimulatedDrive implements ScsiDevice {
     private static final int END_NOT_FOUND = 0x3_14_03;
     static final int CLEANING = 0x2_30_03;
 
-    /** What can befall a command. */
+    /** The faults that can be injected into a command. */
     public enum Fault {
         /** The buffer is lost, the tape rewound, and the command gets a unit attention. */
         RESET,
-        /** As a reset, but the command gets no answer, and a tape that was being written has no end of data. */
+        /**
+         * Like a reset, but the command gets no answer, and a tape that was being written is left without its
+         * end-of-data mark.
+         */
         POWER_FAILURE,
         /** The buffer is lost, the last block on the tape may be unreadable, and the error is deferred. */
         WRITE_ERROR,
         /** The command is executed, and its answer is lost. */
         LOST_ANSWER,
-        /** The host's process is gone: nothing arrives until {@link #reconnect}. The buffer stays. */
+        /** The host's process dies: no command arrives until {@link #reconnect}. The drive keeps its buffer. */
         KILL
     }
 
-    /** The end of a command that {@link Fault#KILL} has struck. */
+    /** Thrown by a command that was hit by {@link Fault#KILL}. */
     static final class Killed extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -94,7 +97,7 @@ public final class SimulatedDrive implements ScsiDevice {
         this.cleanedNanos = host.clock().nanoTime();
     }
 
-    /** As an operator or the robot does it. The drive threads the cartridge by itself. */
+    /** Inserts a cartridge, as an operator or the robot would. The drive threads the cartridge by itself. */
     public void insert(SimulatedCartridge inserted) {
         locked(() -> {
             if (cartridge != null) {
@@ -105,7 +108,7 @@ public final class SimulatedDrive implements ScsiDevice {
         });
     }
 
-    /** By force if it is threaded; what is buffered is written first. */
+    /** Removes the cartridge, by force if it is threaded. Buffered data is written first. */
     public void remove() {
         locked(() -> {
             if (transport != null) {
@@ -116,7 +119,10 @@ public final class SimulatedDrive implements ScsiDevice {
         });
     }
 
-    /** The fault befalls the command that follows so many others. Replaces one that is still to come. */
+    /**
+     * Schedules a fault for the command that follows the given number of other commands. Replaces a fault that has not
+     * happened yet.
+     */
     public void failAfter(long commands, @Nullable Fault next) {
         locked(() -> {
             commandsBeforeFault = commands;
@@ -132,39 +138,44 @@ public final class SimulatedDrive implements ScsiDevice {
         locked(() -> connected = true);
     }
 
-    /** Makes it a drive without these commands. */
+    /** Makes the drive reject these commands as unknown. */
     public void refuse(int... opcodes) {
         for (int opcode : opcodes) {
             locked(() -> unsupported.add(opcode));
         }
     }
 
-    /** Makes it a drive of another generation than the cartridges whose barcodes end so. */
+    /**
+     * Makes the drive refuse the cartridges whose barcodes end with a suffix, as a drive of another generation would.
+     */
     public void refuseCartridges(String suffix) {
         locked(() -> refusedSuffix = suffix);
     }
 
-    /** A dirty drive fails to read or write any block, with the errors of a bad cartridge. */
+    /**
+     * Sets whether the drive is dirty. A dirty drive fails to read or write any block, with the errors of a bad
+     * cartridge.
+     */
     public void setDirty(boolean on) {
         dirty = on;
     }
 
-    /** Whether the library's key server is down, so that no block can be read or written. */
+    /** Sets whether the library's key server is down, so that no block can be read or written. */
     public void setLacksKey(boolean on) {
         lacksKey = on;
     }
 
-    /** Makes it answer 3/14/03 on a tape that was never written, as HP's LTO-4 does. */
+    /** Makes the drive answer 3/14/03 on a tape that was never written, as HP's LTO-4 does. */
     public void reportNewTapeAsError() {
         newTapeIsError = true;
     }
 
-    /** The next read or write gets this unit attention, such as {@code 0x6_2a_12}, and nothing else happens. */
+    /** Makes the next read or write get this unit attention, such as {@code 0x6_2a_12}, without any other effect. */
     public void announce(int sense) {
         notice = sense;
     }
 
-    /** The library has put its cleaning cartridge in. */
+    /** Makes the drive busy for the given time, as if the library had inserted its cleaning cartridge. */
     void clean(long nanos) {
         cleanedNanos = host.clock().nanoTime() + nanos;
     }
@@ -210,7 +221,7 @@ public final class SimulatedDrive implements ScsiDevice {
         locked(() -> alerts.add(flag));
     }
 
-    /** How often this command came. */
+    /** Returns how often the drive has received a command. */
     public long count(int opcode) {
         return counts[opcode];
     }
@@ -259,7 +270,7 @@ public final class SimulatedDrive implements ScsiDevice {
         return cartridge;
     }
 
-    /** False once the cartridge is ejected. */
+    /** Returns whether a cartridge is threaded. That is false once the cartridge is ejected. */
     public boolean isThreaded() {
         return transport != null;
     }
@@ -366,7 +377,7 @@ public final class SimulatedDrive implements ScsiDevice {
         return refusedSuffix != null && loaded.barcode().endsWith(refusedSuffix);
     }
 
-    /** The sense with which a command fails before it touches the tape; 0 if it does not. */
+    /** Returns the sense code with which a command fails before it touches the tape, or 0 if it does not fail. */
     private int obstacle(Transport tape, int opcode) {
         boolean hasBlock = tape.position < tape.cartridge.size()
                 && !tape.cartridge.objects.get(tape.position).isFilemark();
@@ -535,7 +546,10 @@ public final class SimulatedDrive implements ScsiDevice {
         return tape.position == to ? good(0) : end(tape, 0);
     }
 
-    /** Where nothing was ever recorded, there is nothing that could lack its end. */
+    /**
+     * Returns the answer at the end of the data. A tape that was never written does not count as lacking its
+     * end-of-data mark.
+     */
     private static Result end(Transport tape, int residue) {
         boolean marked = tape.cartridge.endIsMarked || tape.cartridge.size() == 0;
         return check(marked ? END_OF_DATA : END_NOT_FOUND, 0, residue, 0);

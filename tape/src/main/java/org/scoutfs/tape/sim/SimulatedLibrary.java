@@ -22,8 +22,8 @@ import org.scoutfs.tape.scsi.ScsiDevice;
 import org.scoutfs.tape.sim.SimulatedDrive.Fault;
 
 /**
- * A changer that follows SMC, with one robot, its drives, slots and mail slots. Commands run one at a time, so what an
- * operator does waits for a move.
+ * A simulated changer that follows SMC, with one robot, drives, slots and mail slots. Commands run one at a time, so an
+ * operator's action waits until a move has ended.
  */
 public final class SimulatedLibrary implements ScsiDevice {
     public static final int ROBOT = 0;
@@ -34,7 +34,7 @@ public final class SimulatedLibrary implements ScsiDevice {
     private static final int TAG_BYTES = 36;
     private static final int IDENTIFIER_BYTES = 36;
 
-    /** As large libraries do, it refuses the status of more elements at once. */
+    /** The maximum number of elements in one status request. Larger requests are refused, as large libraries do. */
     private static final int MAX_ELEMENTS = 200;
 
     private record Range(int first, int count) {
@@ -48,7 +48,7 @@ public final class SimulatedLibrary implements ScsiDevice {
     private final Timing timing;
     private final List<SimulatedDrive> drives = new ArrayList<>();
 
-    /** By element type, from 1. */
+    /** The address range of each element type, in the order of the type codes, which start at 1. */
     private final List<Range> ranges;
 
     private final Map<Integer, SimulatedCartridge> shelved = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ public final class SimulatedLibrary implements ScsiDevice {
     private volatile @Nullable Fault fault;
     private long commandsBeforeFault;
 
-    /** With one mail slot. */
+    /** Creates a library with one mail slot. */
     public SimulatedLibrary(Host host, Timing timing, int driveCount, int slots) {
         this(host, timing, driveCount, slots, 1);
     }
@@ -83,14 +83,17 @@ public final class SimulatedLibrary implements ScsiDevice {
                 new Range(FIRST_DRIVE, driveCount));
     }
 
-    /** Its buses have one drive and no changer. The operator uses {@code drive(0).insert} and {@code remove}. */
+    /**
+     * Creates a library whose buses have one drive and no changer. The operator uses {@code drive(0).insert} and
+     * {@code remove}.
+     */
     public static SimulatedLibrary withoutRobot(Host host, Timing timing) {
         SimulatedLibrary library = new SimulatedLibrary(host, timing, 1, 0, 0);
         library.setPlugged(library, false);
         return library;
     }
 
-    /** For a new process. */
+    /** Returns the bus through which a new process sees the devices. */
     public SimulatedBus bus() {
         List<ScsiDevice> devices = new ArrayList<>(drives.reversed());
         devices.add(this);
@@ -100,24 +103,26 @@ public final class SimulatedLibrary implements ScsiDevice {
         return new SimulatedBus(devices, unplugged, users);
     }
 
-    /** For a process on a second host of the SAN, which only reservations keep from the drives. */
+    /**
+     * Returns the bus of a process on a second host of the SAN. Only reservations keep that host from using the drives.
+     */
     public SimulatedBus busOfOtherHost() {
         List<ScsiDevice> devices = new ArrayList<>(List.of(this));
         drives.forEach(drive -> devices.add(drive.port(2)));
         return new SimulatedBus(devices, unplugged, new ConcurrentHashMap<>());
     }
 
-    /** Later buses have two paths to each drive. */
+    /** Gives the buses that are created from now on two paths to each drive. */
     public void connectSecondPorts() {
         hasSecondPorts = true;
     }
 
-    /** Whether it reports barcodes of eight characters, or only their first six. */
+    /** Sets whether the library reports all eight characters of a barcode, or only the first six. */
     public void setMediaIds(boolean on) {
         hasMediaIds = on;
     }
 
-    /** It cleans the next drive that a cartridge leaves, for so long. */
+    /** Makes the library clean the next drive that a cartridge is taken from, for the given time. */
     public void cleanNextDrive(Duration time) {
         cleaningNanos = time.toNanos();
     }
@@ -134,7 +139,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         return places;
     }
 
-    /** Takes a drive or this changer off the host, or brings it back. */
+    /** Disconnects a drive or this changer from the host, or connects it again. */
     public void setPlugged(ScsiDevice device, boolean on) {
         if (on) {
             unplugged.remove(device);
@@ -144,28 +149,31 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
-    /** The changer is not ready while its door is open, and reports a change afterwards. */
+    /** Opens or closes the door. The changer is not ready while its door is open, and reports a change afterwards. */
     public void setDoorOpen(boolean open) {
         doorOpen = open;
     }
 
-    /** Element status no longer says which drive is which. */
+    /** Makes the element status leave out the identifiers of the drives. */
     public void hideIdentifiers() {
         hasIdentifiers = false;
     }
 
-    /** As {@link SimulatedDrive#failAfter}. A power failure resets it after the command; a write error does nothing. */
+    /**
+     * Schedules a fault like {@link SimulatedDrive#failAfter}. A power failure resets the changer after the command; a
+     * write error has no effect.
+     */
     public void failAfter(long commands, @Nullable Fault next) {
         commandsBeforeFault = commands;
         fault = next;
     }
 
-    /** How often this command came. */
+    /** Returns how often the changer has received a command. */
     public long count(int opcode) {
         return counts[opcode];
     }
 
-    /** An operator puts a cartridge into the first free slot. */
+    /** Puts a cartridge into the first free slot, as an operator would. */
     public void insert(SimulatedCartridge cartridge) {
         Range slots = ranges.get(1);
         lock.lock();
@@ -182,7 +190,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         throw new IllegalStateException("no slot is free for " + cartridge.barcode());
     }
 
-    /** An operator takes a cartridge out, wherever it is. Returns whether it was there. */
+    /** Takes a cartridge out from wherever it is, as an operator would. Returns whether it was in the library. */
     public boolean remove(SimulatedCartridge cartridge) {
         lock.lock();
         try {
@@ -198,7 +206,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
-    /** As {@link #insert}, beside another operator. */
+    /** Inserts a cartridge like {@link #insert}, unless another operator has already done so. */
     public void insertIfAbsent(SimulatedCartridge cartridge) {
         lock.lock();
         try {
@@ -210,7 +218,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
-    /** As {@link #remove}, but one in a drive stays there. */
+    /** Removes a cartridge like {@link #remove}, unless it is in a drive. */
     public boolean removeFromSlot(SimulatedCartridge cartridge) {
         lock.lock();
         try {
@@ -220,7 +228,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         }
     }
 
-    /** -1 if it is not in the library. */
+    /** Returns the element address of a cartridge, or -1 if it is not in the library. */
     public int addressOf(SimulatedCartridge cartridge) {
         for (Range range : ranges) {
             for (int address = range.first; range.has(address); address++) {
@@ -236,7 +244,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         return drives.get(number);
     }
 
-    /** An operator fills a slot or the mail slot, or empties it with null. */
+    /** Puts a cartridge into a slot or mail slot, as an operator would. Null empties the slot. */
     public void put(int address, @Nullable SimulatedCartridge cartridge) {
         lock.lock();
         try {

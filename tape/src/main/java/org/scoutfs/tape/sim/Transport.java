@@ -8,8 +8,8 @@ import org.scoutfs.host.HostRandom;
 import org.scoutfs.tape.sim.SimulatedCartridge.Recorded;
 
 /**
- * The mechanics of a drive with a threaded cartridge: position, buffer and time. What is written is on the cartridge at
- * once, and taken off again if the buffer is lost.
+ * The mechanics of a simulated drive with a threaded cartridge: position, buffer and time. Written data is added to the
+ * cartridge at once, and removed again if the buffer is lost.
  */
 final class Transport {
     final SimulatedCartridge cartridge;
@@ -18,10 +18,15 @@ final class Transport {
     private final HostClock clock;
     private final Timing timing;
 
-    /** For each buffered object, when it will be on the tape. They are the last ones of the cartridge. */
+    /**
+     * For each buffered block or filemark, the time when it will be on the tape. These are the last ones on the
+     * cartridge.
+     */
     private final ArrayDeque<Long> buffer = new ArrayDeque<>();
 
-    /** Stays if nothing of the buffer gets to the tape. */
+    /**
+     * The old contents that the buffered writes replace. They are restored if nothing from the buffer reaches the tape.
+     */
     private List<Recorded> overwritten = List.of();
 
     private long drainedNanos;
@@ -48,7 +53,7 @@ final class Transport {
         return bytes() > cartridge.warningBytes();
     }
 
-    /** An empty block is a filemark. Returns when the buffer has room for it. */
+    /** Writes a block; an empty block is a filemark. Returns when the buffer has room for it. */
     void write(MemorySegment block) {
         if (position < cartridge.size()) {
             overwritten = cartridge.cutAt(position);
@@ -82,7 +87,10 @@ final class Transport {
         streaming = false;
     }
 
-    /** Some of the buffer gets to the tape, and the rest is lost. Returns whether the tape was being written. */
+    /**
+     * Loses the buffer: a random part of it reaches the tape, and the rest is dropped. Returns whether the tape was
+     * being written.
+     */
     boolean loseBuffer(HostRandom random) {
         dropWritten();
         int lost = random.nextInt(buffer.size() + 1);
@@ -98,7 +106,7 @@ final class Transport {
         return writing;
     }
 
-    /** Passes the next object at the speed of reading. */
+    /** Moves past the next block or filemark at reading speed. */
     void readOn() {
         long from = bytes();
         position++;
@@ -117,7 +125,10 @@ final class Transport {
         Replies.pass(clock, timing.unloadNanos(transferredBytes));
     }
 
-    /** With {@link Timing#NONE} nothing leaves the buffer before a flush, which is the worst case for a writer. */
+    /**
+     * Removes what has reached the tape from the buffer. With {@link Timing#NONE} nothing leaves the buffer before a
+     * flush, which is the worst case for a writer.
+     */
     private void dropWritten() {
         while (timing.turnSeconds() > 0 && !buffer.isEmpty() && buffer.getFirst() <= clock.nanoTime()) {
             buffer.removeFirst();

@@ -14,11 +14,11 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.RestoreRequest;
 
 /**
- * Objects that must be restored from a cold class before they can be read. Each restore is ordered once, also if
- * several processes want it: the server reports one that is under way. All threads.
+ * Orders and tracks the restores of objects in cold storage classes. Each restore is ordered only once, even if several
+ * processes need it, because the server reports a restore that is in progress. Thread-safe.
  */
 final class ColdObjects {
-    /** The error of a read, by all servers that have such classes. */
+    /** The error code with which all servers that have cold classes refuse to read a cold object. */
     static final String CODE = "InvalidObjectState";
 
     private static final String UNDER_WAY = "ongoing-request=\"true\"";
@@ -26,16 +26,18 @@ final class ColdObjects {
     private static final String DEEP_ARCHIVE = "DEEP_ARCHIVE";
 
     private static final String LIFECYCLE_ADVICE =
-            "; the store needs it warm: limit the bucket's lifecycle rule to objects/ and packs/ below the prefix";
+            "; this object must stay readable: limit the bucket's lifecycle rule to objects/ and packs/"
+                    + " below the prefix";
 
     private final S3Bucket bucket;
     private final HostClock clock;
     private final Map<String, Order> awaited = new ConcurrentHashMap<>();
 
     /**
-     * The first two times as {@link ColdObjectException} has them: 0 for the order of another process.
+     * An ordered restore. The first two times are those of {@link ColdObjectException}, and are 0 if another process
+     * ordered it.
      *
-     * @param expirySeconds Unix time at which the restored copy is gone at the latest
+     * @param expirySeconds the Unix time by which the restored copy has expired
      */
     private record Order(long sinceSeconds, long aboutSeconds, long expirySeconds) {
         static final Order NONE = new Order(0, 0, 0);
@@ -54,7 +56,10 @@ final class ColdObjects {
         return "GLACIER".equals(storageClass) || DEEP_ARCHIVE.equals(storageClass);
     }
 
-    /** Intelligent-Tiering keeps its class, and has an archive status while the object is in an archive tier. */
+    /**
+     * Whether an object cannot be read now. An Intelligent-Tiering object keeps its class, but has an archive status
+     * while it is in an archive tier.
+     */
     static boolean isCold(HeadObjectResponse object) {
         return (needsRestores(object.storageClassAsString()) || object.archiveStatusAsString() != null)
                 && !hasRestore(object, RESTORED);
@@ -64,7 +69,7 @@ final class ColdObjects {
         return object.restore() != null && object.restore().contains(state);
     }
 
-    /** Those that may still come, or may be read and were not yet. */
+    /** Returns the objects whose restore is in progress, or is done but which were not read yet. */
     List<ColdObjectException> awaited() {
         long now = now();
         awaited.values().removeIf(order -> now > order.expirySeconds);
@@ -83,7 +88,10 @@ final class ColdObjects {
         }
     }
 
-    /** A read was refused because of the class. Control data is small and nothing works without it: it is restored. */
+    /**
+     * Returns the exception for a read that the server refused because the object is cold. For control data it also
+     * orders the restore, because that data is small and nothing works without it.
+     */
     ColdObjectException refused(String name) throws IOException {
         String advice = "";
         if (!name.startsWith(ObjectStorage.TABLES)
@@ -98,7 +106,7 @@ final class ColdObjects {
         return awaited.getOrDefault(name, Order.NONE).exception(name, advice);
     }
 
-    /** Sends no request while this process's own order is not yet due. */
+    /** Orders the restore of an object. Sends no request while an earlier order of this process is not yet due. */
     void order(String name) throws IOException {
         if (now() < awaited.getOrDefault(name, Order.NONE).aboutSeconds) {
             return;
@@ -125,7 +133,10 @@ final class ColdObjects {
         }
     }
 
-    /** Only the server knows whether classes with other names than Amazon's need restores. */
+    /**
+     * Whether the server refused a restore because the object does not need one. For classes that Amazon does not have,
+     * only the server knows that.
+     */
     private static boolean isWarm(RefusedException refused, HeadObjectResponse object) {
         return !isCold(object)
                 && List.of(CODE, "ObjectAlreadyInActiveTierError").contains(refused.code());
@@ -134,7 +145,7 @@ final class ColdObjects {
     private void restore(String name, HeadObjectResponse object) throws IOException {
         RestoreRequest.Builder wish = RestoreRequest.builder().glacierJobParameters(job -> job.tier(tier(object)));
         if (!"INTELLIGENT_TIERING".equals(object.storageClassAsString())) {
-            // those stay for good once they are back
+            // Intelligent-Tiering objects stay warm once restored, so only other classes take a number of days.
             wish.days(bucket.settings().restoreDays());
         }
         bucket.requests()
@@ -151,13 +162,16 @@ final class ColdObjects {
                 || "DEEP_ARCHIVE_ACCESS".equals(object.archiveStatusAsString());
     }
 
-    /** The deep classes have no expedited restores: Standard is their fastest. */
+    /**
+     * Returns the restore tier for an object. The deep classes have no Expedited tier, so they get Standard, their
+     * fastest.
+     */
     private String tier(HeadObjectResponse object) {
         String tier = bucket.settings().restoreTier();
         return tier.equals("Expedited") && isDeep(object) ? "Standard" : tier;
     }
 
-    /** What Amazon says it takes at most; others may differ. */
+    /** Returns the longest time that a restore takes according to Amazon. Other providers may differ. */
     private long seconds(HeadObjectResponse object) {
         boolean deep = isDeep(object);
         return switch (tier(object)) {

@@ -3,11 +3,14 @@ package org.scoutfs.archive.storage.s3;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** ETags as checksums of objects. */
+/** Normalizes ETags so that they can serve as checksums of objects. */
 final class ETags {
     private ETags() {}
 
-    /** One word, the same from headers, listings and proxies that weaken ETags; empty if there is none. */
+    /**
+     * Returns an ETag in one form without spaces, whether it came from a header, a listing or a proxy that weakens
+     * ETags. Returns an empty string for null.
+     */
     static String normal(@Nullable String etag) {
         return etag == null ? "" : etag.replaceAll("^W/|[^!#-~]", "").toLowerCase(Locale.ROOT);
     }

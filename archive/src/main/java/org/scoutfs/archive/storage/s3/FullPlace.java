@@ -9,11 +9,11 @@ import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.libc.NameText;
 
 /**
- * Writes a bucket's place so that it means the same on every host.
+ * Writes the place of a bucket so that it means the same on every host.
  *
- * <p>It has all options that were given, and always an endpoint and a region, wherever those came from. Even Amazon's
- * endpoint is spelled out: another host may have an {@code AWS_ENDPOINT_URL} that is meant for another store.
- * {@code AWS_PROFILE} and {@code AWS_CA_BUNDLE} name things of one host, and are left out.
+ * <p>The text has all options that were given, and always an endpoint and a region, wherever those came from. Even
+ * Amazon's endpoint is spelled out, because another host may have an {@code AWS_ENDPOINT_URL} that is meant for another
+ * store. {@code AWS_PROFILE} and {@code AWS_CA_BUNDLE} are specific to one host, and are left out.
  */
 final class FullPlace {
     private FullPlace() {}
@@ -46,7 +46,7 @@ final class FullPlace {
         return endpoint.toString().replaceFirst("://[^/@]*@", "://");
     }
 
-    /** Equal settings give equal text. */
+    /** Returns the options in a fixed order, so that equal settings give equal text. */
     private static Map<String, String> ordered(Map<String, String> values) {
         Map<String, String> ordered = new LinkedHashMap<>();
         for (String option : S3Settings.NAMES) {

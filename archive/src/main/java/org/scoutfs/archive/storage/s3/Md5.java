@@ -6,8 +6,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * The checksum that every S3 server checks when it gets bytes, and of which it makes ETags. Against accidents, not
- * against people.
+ * An MD5 checksum. Every S3 server checks it when it receives bytes, and makes its ETags from it. It protects against
+ * accidents, not against attacks.
  */
 record Md5(byte[] bytes) {
     static Md5 of(byte[] contents, int length) {
@@ -20,7 +20,7 @@ record Md5(byte[] bytes) {
         }
     }
 
-    /** For the header Content-MD5. */
+    /** Returns the checksum in the form that the header Content-MD5 needs. */
     String base64() {
         return Base64.getEncoder().encodeToString(bytes);
     }
@@ -29,7 +29,10 @@ record Md5(byte[] bytes) {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Of a part, or of an object that one request wrote; never if the server encrypts with keys from elsewhere. */
+    /**
+     * Whether this checksum equals the ETag of a part, or of an object written with one request. It never does if the
+     * server encrypts with external keys.
+     */
     boolean isOf(String etag) {
         return ETags.normal(etag).equals(hex());
     }

@@ -3,14 +3,23 @@ package org.scoutfs.archive.storage.s3;
 import java.io.IOException;
 import org.scoutfs.archive.storage.RejectedObjectException;
 
-/** In what parts objects are sent. The same for the same expected length, so that another process can go on. */
+/**
+ * Chooses the size of the parts in which an object is uploaded. The same expected length always gives the same size, so
+ * that another process can resume the upload.
+ */
 final class PartSizes {
     static final int MAX_PARTS = 10_000;
 
-    /** Amazon takes 48.8 TiB, in parts of 5 GiB. A part is kept in memory: 525 MiB at this limit. */
+    /**
+     * The largest object that is written to a bucket. Amazon accepts 48.8 TiB in parts of 5 GiB, but each part is kept
+     * in memory, and already takes 525 MiB at this limit.
+     */
     static final long LONGEST_OBJECT = 5L << 40;
 
-    /** Few requests, and little to send again. Servers take no parts below 5 MiB, but for the last one. */
+    /**
+     * The usual part size: it needs few requests, and a retry repeats little. Servers refuse parts below 5 MiB, except
+     * the last.
+     */
     private static final int USUAL = 16 << 20;
 
     private static final int STEP = 1 << 20;

@@ -7,15 +7,20 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 
 /**
- * Chooses the HTTP proxy for a server from {@code https_proxy}, {@code http_proxy} and {@code no_proxy}. The library
- * would take {@code http_proxy} for everything; that stays the choice for https if {@code https_proxy} is not set.
+ * Chooses the HTTP proxy for a server from {@code https_proxy}, {@code http_proxy} and {@code no_proxy}. Amazon's
+ * library would use {@code http_proxy} for everything; this class uses it for https only if {@code https_proxy} is not
+ * set.
  */
 final class Proxies {
     private static final int HTTP_PORT = 80;
 
     private Proxies() {}
 
-    /** @throws IllegalArgumentException in words for the user */
+    /**
+     * Returns the proxy configuration for a server.
+     *
+     * @throws IllegalArgumentException if the proxy variable is malformed; the message is for the user
+     */
     static ProxyConfiguration of(URI server, S3Environment environment) {
         ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
         String named = server.getScheme().equals("https")
@@ -41,13 +46,16 @@ final class Proxies {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // reported below, without the text: it may have a password
+            // The exception below leaves out the text, which may contain a password.
         }
         throw new IllegalArgumentException(
                 "https_proxy or http_proxy is not of the form http://[USER:PASSWORD@]HOST:PORT: correct or unset it");
     }
 
-    /** Entries are hosts or domains, with or without a port, or a star for all. */
+    /**
+     * Whether the {@code no_proxy} list covers a server. Its entries are hosts or domains, with or without a port, or a
+     * star for all.
+     */
     private static boolean isExempt(URI server, String list) {
         String host = "." + server.getHost().toLowerCase(Locale.ROOT);
         return Stream.of(list.toLowerCase(Locale.ROOT).split("[,|\\s]+")).anyMatch(entry -> {

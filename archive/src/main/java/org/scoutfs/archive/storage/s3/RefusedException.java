@@ -3,8 +3,8 @@ package org.scoutfs.archive.storage.s3;
 import java.io.IOException;
 
 /**
- * The server has understood a request and does not carry it out. The message is for administrators; code and status are
- * for callers who expect some.
+ * The server has answered a request with an error. The message is for administrators; the code and the status are for
+ * callers that handle particular errors.
  */
 final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -18,34 +18,34 @@ final class RefusedException extends IOException {
         this.status = status;
     }
 
-    /** As S3 names it, such as {@code NoSuchKey}; empty if the answer had none. */
+    /** Returns the S3 error code, such as {@code NoSuchKey}; empty if the answer had none. */
     String code() {
         return code;
     }
 
-    /** Of HTTP. */
+    /** Returns the HTTP status. */
     int status() {
         return status;
     }
 
-    /** The server fails or is too busy, whatever the request is about. */
+    /** Whether the server is failing or too busy, regardless of what the request was about. */
     boolean isOverload() {
         return S3Failure.passes(status, code);
     }
 
-    /** The server does not know the request, or one of its headers. Google says so with status 400. */
+    /** Whether the server does not support the request or one of its headers. Google reports that with status 400. */
     boolean isUnsupported() {
         return status == 501 || status == 405 || code.equals("NotImplemented");
     }
 
-    /** Answers to HEAD have no code. */
+    /** Whether the object does not exist. Answers to HEAD have no error code, so a plain status 404 counts too. */
     boolean isMissingObject() {
         return code.equals("NoSuchKey") || code.isEmpty() && status == 404;
     }
 
     /**
-     * An object is not as the request wanted it to be: it is there, is not there, has changed, or is just being
-     * changed.
+     * Whether the condition of a request failed: the object exists, does not exist, has changed, or is being changed
+     * right now.
      */
     boolean isOtherThanExpected() {
         return status == 412 || status == 304 || code.equals("ConditionalRequestConflict") || isMissingObject();

@@ -18,18 +18,23 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * One bucket, and of it only what is under the prefix of a store: {@link #key} and {@link #object} are the only ways
- * between names of objects and keys.
+ * Access to the part of a bucket that is under a store's prefix. Only {@link #key} and {@link #object} convert between
+ * object names and S3 keys.
  *
- * @param client sends each request once
+ * @param client sends each request once, without retries
  */
 record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedRequests requests) {
     /**
-     * In the metadata of objects that one request wrote: not all servers have checksums of their own in their answers.
+     * The metadata key for the MD5 of an object that was written with one request. Not all servers return a checksum of
+     * their own.
      */
     private static final String DIGEST = "md5";
 
-    /** @param etag changes with the contents */
+    /**
+     * A whole object as the server returned it.
+     *
+     * @param etag changes with the contents
+     */
     record Contents(
             byte[] bytes,
             String etag,
@@ -40,19 +45,22 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         return name.bucket();
     }
 
-    /** The same, for requests that must be answered soon. */
+    /** Returns the same bucket with fewer retries, for requests that must be answered soon. */
     S3Bucket brief() {
         return new S3Bucket(client, name, settings, requests.brief());
     }
 
     String key(String object) {
         if (!S3Name.isPath(object)) {
-            throw new IllegalArgumentException("'" + object + "' is no name of an object");
+            throw new IllegalArgumentException("'" + object + "' is not a valid object name");
         }
         return name.prefix() + object;
     }
 
-    /** The name of an object; null if it is none of the store's, whatever the server was asked for. */
+    /**
+     * Returns the object name for an S3 key, or null if the key is not one of the store's. A server may list such keys
+     * even if it was not asked for them.
+     */
     @Nullable
     String object(String key) {
         return key.startsWith(name.prefix())
@@ -61,7 +69,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 : null;
     }
 
-    /** For messages. */
+    /** Returns the name of an object together with its bucket and prefix, for messages. */
     String place(String object) {
         return "'" + object + "' in " + name.place();
     }
@@ -69,8 +77,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     /**
      * Writes an object with one request.
      *
-     * @param more conditions, for instance
-     * @return its ETag
+     * @param more adds further settings to the request, such as conditions
+     * @return the object's ETag
      */
     String put(String object, byte[] bytes, int length, Consumer<PutObjectRequest.Builder> more) throws IOException {
         Md5 digest = Md5.of(bytes, length);
@@ -86,7 +94,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 () -> client.putObject(built, body(bytes, length)).eTag());
     }
 
-    /** Does not copy the bytes. */
+    /** Wraps bytes as the body of a request, without copying them. */
     static RequestBody body(byte[] bytes, int length) {
         return RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream");
@@ -111,14 +119,14 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         }
         String digest = response.metadata().get(DIGEST);
         if (digest != null && !digest.equals(Md5.of(bytes, bytes.length).hex())) {
-            throw new IOException("the answer was changed on the way: its checksum is wrong");
+            throw new IOException("the answer was corrupted in transit: its checksum is wrong");
         }
     }
 
     /**
      * Reads a range with one request.
      *
-     * @return how many bytes were there, at most {@code length}
+     * @return the number of bytes read, at most {@code length}
      */
     int read(String object, long position, byte[] to, int offset, int length) throws IOException {
         String range = "bytes=" + position + "-" + (position + length - 1);
@@ -127,7 +135,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                     request -> request.bucket(bucket()).key(key(object)).range(range))) {
                 String got = input.response().contentRange();
                 if (got == null ? position != 0 : !got.startsWith("bytes " + position + "-")) {
-                    throw new IOException("the server was asked for " + range + " and gives " + got);
+                    throw new IOException("the server was asked for " + range + " but sent " + got);
                 }
                 return readFully(input, to, offset, length);
             }
@@ -148,14 +156,14 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         return count;
     }
 
-    /** What is known of an object without reading it. Answers of servers to this have no words. */
+    /** Returns the metadata of an object. If the request fails, the server's answer has no error code or message. */
     HeadObjectResponse head(String object) throws IOException {
         return requests.send(
-                "look at " + place(object),
+                "read the metadata of " + place(object),
                 () -> client.headObject(request -> request.bucket(bucket()).key(key(object))));
     }
 
-    /** What the server's clock says; null if it does not. */
+    /** Returns the server's time from the Date header of an answer, or null if there is none. */
     static @Nullable Instant time(SdkHttpResponse response) {
         Optional<String> date = response.firstMatchingHeader("Date");
         return date.flatMap(S3Reasons::time).orElse(null);

@@ -7,8 +7,8 @@ import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Tells {@link RetriedRequests} what the library's exceptions mean. Callers get a {@link RefusedException} if the
- * server has answered, and a {@link RejectedObjectException} if the object is too large for it.
+ * Classifies the exceptions of Amazon's library for {@link RetriedRequests}. Callers get a {@link RefusedException} if
+ * the server has answered, and a {@link RejectedObjectException} if the object is too large for the server.
  */
 record S3Classifier(S3Reasons reasons) implements RetriedRequests.Classifier {
     @Override

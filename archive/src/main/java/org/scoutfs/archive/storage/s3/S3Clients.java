@@ -32,18 +32,18 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
 /**
- * Makes the library's client of a server as settings, environment and shared files say. It sends each request once:
- * {@link RetriedRequests} repeats them.
+ * Builds the S3 client for a server from the settings, the environment and the files in {@code ~/.aws}. The client
+ * sends each request once; {@link RetriedRequests} does the retries.
  */
 final class S3Clients {
-    /** What servers that know no regions take for theirs. */
+    /** The region that servers without regions accept. */
     private static final String USUAL_REGION = "us-east-1";
 
     private static final String USUAL_PROFILE = "default";
 
     /**
-     * Of the JDK: idle connections that it keeps to one server. Otherwise five, and more threads begin new ones all the
-     * time.
+     * The JDK property for the number of idle connections that are kept to one server. With the default of five, any
+     * further threads would keep opening new connections.
      */
     private static final String KEPT_CONNECTIONS = "http.maxConnections";
 
@@ -70,13 +70,17 @@ final class S3Clients {
         }
     }
 
-    /** @param observer sees every answer */
+    /**
+     * Builds the client.
+     *
+     * @param observer sees every answer of the server
+     */
     static S3Client open(S3Settings settings, S3Environment environment, ExecutionInterceptor observer, HostClock clock)
             throws IOException {
         return new S3Clients(settings, environment).client(observer, clock);
     }
 
-    /** Amazon's own server for a service. */
+    /** Returns the endpoint of one of Amazon's services in a region. */
     static URI amazon(String service, String region) {
         return URI.create(
                 "https://" + service + "." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : ""));
@@ -95,7 +99,7 @@ final class S3Clients {
         Function<URI, SdkHttpClient> clients = server ->
                 http.proxyConfiguration(Proxies.of(server, environment)).build();
         String region = region(endpoint);
-        // A pod must not get the rights of its node in place of its own.
+        // A pod with a web identity must not fall back to the permissions of its node.
         Supplier<AwsCredentialsProvider> role = () -> environment.first(WebIdentity.TOKEN_FILE) == null
                 ? environment.role().credentials()
                 : new WebIdentity(environment, region, clients, clock);
@@ -106,7 +110,7 @@ final class S3Clients {
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
                 .putAuthScheme(new UnsignedBodies())
-                // All servers check Content-MD5, and some no other checksum.
+                // All servers check Content-MD5, and some support no other checksum.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -119,15 +123,16 @@ final class S3Clients {
                 .build();
     }
 
-    /** Returns null for Amazon's. */
+    /** Returns the endpoint from the settings or the profile, or null if Amazon's is used. */
     @Nullable
     URI endpoint() {
         return settings.endpoint() != null ? settings.endpoint() : S3Settings.endpoint(ofProfile("endpoint_url"));
     }
 
     /**
-     * A {@link FullPlace} spells out Amazon's endpoint. The library is told only if it would find another one by
-     * itself: otherwise it chooses among Amazon's variants, such as those for FIPS and IPv6.
+     * Returns the endpoint to force on the library, or null to let it choose. A {@link FullPlace} spells out Amazon's
+     * endpoint, but that is forced only if the library would find another one in the environment or profile. Otherwise
+     * the library chooses among Amazon's variants, such as those for FIPS and IPv6.
      */
     private @Nullable URI override(@Nullable URI endpoint, String region) {
         boolean hasOther = environment.first("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL") != null
@@ -136,7 +141,11 @@ final class S3Clients {
         return !hasOther && amazon("s3", region).equals(endpoint) ? null : endpoint;
     }
 
-    /** @throws IllegalArgumentException in words for the user */
+    /**
+     * Returns the region of the bucket.
+     *
+     * @throws IllegalArgumentException if it cannot be determined; the message is for the user
+     */
     String region(@Nullable URI endpoint) {
         String named = settings.region() != null ? settings.region() : ofProfile("region");
         if (named != null) {
@@ -146,7 +155,7 @@ final class S3Clients {
             return endpoint != null ? USUAL_REGION : environment.role().region();
         } catch (SdkClientException e) {
             throw new IllegalArgumentException(
-                    "the server of the bucket is not known: give --endpoint, or --region for one of Amazon's", e);
+                    "the server of the bucket is not known: give --endpoint, or --region for Amazon S3", e);
         }
     }
 
@@ -155,8 +164,8 @@ final class S3Clients {
     }
 
     /**
-     * In the order in which Amazon's tools look: a profile that an option names goes before the environment's keys, and
-     * those before AWS_PROFILE.
+     * Chooses the credentials in the same order as Amazon's tools: first a profile named by an option, then the keys in
+     * the environment, then AWS_PROFILE.
      */
     private AwsCredentialsProvider credentials(Supplier<AwsCredentialsProvider> roles) {
         AwsCredentials keys = environmentKeys();
@@ -164,7 +173,7 @@ final class S3Clients {
             return StaticCredentialsProvider.create(keys);
         }
         AwsCredentialsProvider role = roles.get();
-        // A chain would hide why a web identity fails.
+        // A chain of providers would hide why a web identity fails.
         if (role instanceof WebIdentity && profile.filter(S3Clients::hasKeys).isEmpty()) {
             return role;
         }

@@ -13,7 +13,10 @@ final class S3Deletion {
 
     private final S3Bucket bucket;
 
-    /** Some servers have no such request, or refuse one of its headers. */
+    /**
+     * Whether the server supports deleting many objects with one request. Some lack that request, or refuse one of its
+     * headers.
+     */
     private volatile boolean knowsBatches = true;
 
     S3Deletion(S3Bucket bucket) {
@@ -24,7 +27,7 @@ final class S3Deletion {
         List<String> all = List.copyOf(names);
         for (int from = 0; from < all.size(); from += BATCH) {
             List<String> batch = all.subList(from, Math.min(all.size(), from + BATCH));
-            // One by one, each has its own tries, and words if it fails.
+            // Objects that remain are deleted one by one, so that each gets its own retries and error message.
             for (String name : knowsBatches && batch.size() > 1 ? deleteTogether(batch) : batch) {
                 delete(name);
             }
@@ -46,7 +49,11 @@ final class S3Deletion {
         }
     }
 
-    /** @return those that are still there; all if the server has no such request */
+    /**
+     * Deletes objects with one request.
+     *
+     * @return the objects that were not deleted; all of them if the server does not support the request
+     */
     private List<String> deleteTogether(List<String> names) throws IOException {
         List<ObjectIdentifier> keys = names.stream()
                 .map(name -> ObjectIdentifier.builder().key(bucket.key(name)).build())

@@ -18,16 +18,19 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 
 /**
- * Where S3 users have their settings besides options.
+ * The sources of S3 settings other than options.
  *
- * @param variables of the process
- * @param ofAgent variables of the agent's service; none if the process has credentials
- * @param home has the folder {@code .aws}
- * @param role of this machine or container; asked only if nothing else has credentials, or names a region
+ * @param variables the environment variables of this process
+ * @param ofAgent the variables of the agent's service; none if this process has credentials
+ * @param home the directory that contains {@code .aws}
+ * @param role the role of this machine or container; used only if no other source has credentials or a region
  * @param timeout how long a server may be silent
  */
 record S3Environment(Variables variables, Variables ofAgent, Path home, Role role, Duration timeout) {
-    /** Any of these shows that credentials were chosen. Parts of two sets of keys are never mixed. */
+    /**
+     * The variables that choose credentials. If any is set, the agent's variables are not used, so that two sets of
+     * keys are never mixed.
+     */
     private static final List<String> CREDENTIALS = List.of(
             "AWS_ACCESS_KEY_ID",
             "AWS_SECRET_ACCESS_KEY",
@@ -48,14 +51,20 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
         String get(String name);
     }
 
-    /** What a machine or container of Amazon's may do without keys of its own. */
+    /**
+     * The credentials and region that Amazon provides to one of its machines or containers, which then needs no keys.
+     */
     interface Role {
         AwsCredentialsProvider credentials();
 
         String region();
     }
 
-    /** @param mountPoint as {@link S3Options#forMount} got it; null if it is not known */
+    /**
+     * Returns the environment of this process, with the agent's variables as a fallback.
+     *
+     * @param mountPoint as given to {@link S3Options#forMount}; null if it is not known
+     */
     static S3Environment ofProcess(@Nullable String mountPoint) {
         Path home = Path.of(System.getProperty("user.home"));
         return new S3Environment(ProcessText::environment, home, new MachineRole(), RetriedRequests.TIMEOUT)
@@ -88,7 +97,10 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
         }
     }
 
-    /** Returns the first of some variables that is set and not empty. Any of the process goes before the agent's. */
+    /**
+     * Returns the value of the first of these variables that is set and not empty, or null. Any variable of this
+     * process takes precedence over the agent's.
+     */
     @Nullable
     String first(String... names) {
         String own = first(variables, List.of(names));
@@ -112,7 +124,7 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
         }
     }
 
-    /** What the shared files say; nothing if there are none. */
+    /** Returns the profiles in Amazon's shared credentials and config files; none if the files do not exist. */
     ProfileFile profiles() throws IOException {
         ProfileFile.Aggregator all = ProfileFile.aggregator();
         add(all, file("AWS_SHARED_CREDENTIALS_FILE", "credentials"), ProfileFile.Type.CREDENTIALS);

@@ -15,18 +15,17 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * What is known of one request that has failed.
+ * The details of one failed request.
  *
- * @param cause as the library threw it
- * @param status of HTTP; 0 if there was no answer
- * @param code as S3 names it; empty if the answer had none
+ * @param cause the exception that Amazon's library threw
+ * @param status the HTTP status; 0 if there was no answer
+ * @param code the S3 error code; empty if the answer had none
  * @param details null if there was no answer
  */
 record S3Failure(
         Throwable cause, int status, String code, @Nullable AwsErrorDetails details) {
     /**
-     * Answers after which the same request may succeed. The second line is for bytes that were changed or lost on the
-     * way.
+     * The error codes after which a retry may succeed. The last three mean that bytes were changed or lost in transit.
      */
     private static final Set<String> PASSING = Set.of(
             "InternalError",
@@ -40,20 +39,20 @@ record S3Failure(
 
     private static final Set<Integer> PASSING_STATUS = Set.of(408, 429, 500, 502, 503, 504);
 
-    /** Has a status that passes, but does not pass soon. */
+    /** An error code whose HTTP status suggests a retry, although a quick retry does not help. */
     private static final String NO_EXPEDITED = "GlacierExpeditedRetrievalNotAvailable";
 
     static S3Failure of(Throwable cause) {
         if (cause instanceof AwsServiceException answer) {
             AwsErrorDetails details = answer.awsErrorDetails();
             String code = details == null ? "" : Objects.requireNonNullElse(details.errorCode(), "");
-            // for answers without a body the library makes a code of the status
+            // For an answer without a body, the library uses the status number as the code. Treat that as no code.
             return new S3Failure(answer, answer.statusCode(), code.matches("[0-9]*") ? "" : code, details);
         }
         return new S3Failure(cause, 0, "", null);
     }
 
-    /** Whether the same request may succeed soon. */
+    /** Whether the failure is temporary, so that the same request may succeed soon. */
     boolean passes() {
         if (status == 0) {
             return find(IOException.class) != null
@@ -63,7 +62,7 @@ record S3Failure(
         return passes(status, code);
     }
 
-    /** The same, of an answer. */
+    /** Whether an answer with this status and error code shows a temporary failure. */
     static boolean passes(int status, String code) {
         return PASSING.contains(code) || PASSING_STATUS.contains(status) && !code.equals(NO_EXPEDITED);
     }
@@ -76,7 +75,7 @@ record S3Failure(
         return find(CertificateException.class) != null || find(SSLPeerUnverifiedException.class) != null;
     }
 
-    /** The server does not speak TLS. */
+    /** Whether the request failed because the server does not speak TLS. */
     boolean isPlainText() {
         SSLException failure = find(SSLException.class);
         return failure != null && text(failure).contains("Unsupported or unrecognized SSL message");
@@ -86,7 +85,7 @@ record S3Failure(
         return status == 0 && text(cause).contains("credentials");
     }
 
-    /** The first of a kind among the causes. */
+    /** Returns the first exception of the given class in the chain of causes, or null. */
     <T extends Throwable> @Nullable T find(Class<T> kind) {
         for (Throwable at = cause; at != null; at = at.getCause()) {
             if (kind.isInstance(at)) {
@@ -96,7 +95,7 @@ record S3Failure(
         return null;
     }
 
-    /** What caused all the others. */
+    /** Returns the root cause of the failure. */
     Throwable root() {
         Throwable at = cause;
         while (at.getCause() != null) {
@@ -110,12 +109,12 @@ record S3Failure(
                 failure.getMessage(), failure.getClass().getSimpleName());
     }
 
-    /** Seconds that the server wants to be left alone; 0 if that is not known. */
+    /** Returns how many seconds the server asks the client to wait before a retry; 0 if that is not known. */
     long retryAfterSeconds() {
         return header("Retry-After")
                 .filter(value -> value.matches("[0-9]{1,6}"))
                 .map(Long::parseLong)
-                // Cloudflare takes one write of a key a second
+                // Cloudflare accepts one write per key and second.
                 .orElse(status == 429 ? 1L : 0L);
     }
 
@@ -125,7 +124,7 @@ record S3Failure(
                 : details.sdkHttpResponse().firstMatchingHeader(name);
     }
 
-    /** An element of the answer's body. */
+    /** Returns the text of an XML element in the body of the answer. */
     Optional<String> element(String name) {
         if (details == null || details.rawResponse() == null) {
             return Optional.empty();
@@ -135,7 +134,7 @@ record S3Failure(
         return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    /** The server's own words. */
+    /** Returns the server's error message; empty if there is none. */
     String message() {
         String message = details == null ? null : details.errorMessage();
         return message == null ? "" : message.strip();

@@ -6,7 +6,7 @@ import org.scoutfs.archive.storage.StorageKind;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.host.Host;
 
-/** Takes the places {@code s3://BUCKET/PREFIX}. This class loads without Amazon's library. */
+/** Opens places of the form {@code s3://BUCKET/PREFIX}. This class loads without Amazon's library. */
 public final class S3Kind implements StorageKind {
     @Override
     public String scheme() {

@@ -9,15 +9,19 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * What a user writes for a store in a bucket: {@code s3://BUCKET/PREFIX?option=value&option=value}.
+ * The parsed place of a store in a bucket: {@code s3://BUCKET/PREFIX?option=value&option=value}.
  *
- * @param prefix of all keys; ends with a slash, or is empty
- * @param options by name, as in {@link S3Options} without the dashes
+ * @param prefix the prefix of all keys; ends with a slash, or is empty
+ * @param options the options by name, as in {@link S3Options} but without the dashes
  */
 record S3Name(String bucket, String prefix, Map<String, String> options) {
     static final String SCHEME = "s3://";
 
-    /** @throws IllegalArgumentException in words for the user */
+    /**
+     * Parses the place of a store in a bucket.
+     *
+     * @throws IllegalArgumentException if it is malformed; the message is for the user
+     */
     static S3Name parse(String text) {
         if (!text.startsWith(SCHEME)) {
             throw new IllegalArgumentException("'" + text + "' does not begin with " + SCHEME);
@@ -39,12 +43,16 @@ record S3Name(String bucket, String prefix, Map<String, String> options) {
             return "";
         }
         if (!isPath(trimmed)) {
-            throw new IllegalArgumentException("the prefix of '" + text + "' has an empty step, or '.' or '..' as one");
+            throw new IllegalArgumentException(
+                    "the prefix of '" + text + "' has an empty step (//), or a step '.' or '..'");
         }
         return trimmed + "/";
     }
 
-    /** Whether all steps are names: servers that keep objects as files take others for ways to elsewhere. */
+    /**
+     * Whether no component of a path is empty, "." or "..". On a server that keeps objects as files, such components
+     * could lead outside the prefix.
+     */
     static boolean isPath(String path) {
         return Arrays.stream(path.split("/", -1))
                 .noneMatch(step -> step.isEmpty() || step.equals(".") || step.equals(".."));
@@ -62,14 +70,14 @@ record S3Name(String bucket, String prefix, Map<String, String> options) {
         return options;
     }
 
-    /** Returns what {@link #parse} makes this of. */
+    /** Returns the text from which {@link #parse} would make this name. */
     String text() {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         options.forEach((option, value) -> query.add(option + "=" + encoded(value)));
         return place() + query;
     }
 
-    /** URLs and paths stay readable. */
+    /** Encodes the value of an option. Colons and slashes are kept, so that URLs and paths stay readable. */
     private static String encoded(String value) {
         return URLEncoder.encode(value, StandardCharsets.UTF_8)
                 .replace("+", "%20")
@@ -77,7 +85,7 @@ record S3Name(String bucket, String prefix, Map<String, String> options) {
                 .replace("%2F", "/");
     }
 
-    /** As the user would name it, without options. */
+    /** Returns {@code s3://BUCKET/PREFIX}, without options. */
     String place() {
         return SCHEME + bucket + (prefix.isEmpty() ? "" : "/" + prefix.substring(0, prefix.length() - 1));
     }

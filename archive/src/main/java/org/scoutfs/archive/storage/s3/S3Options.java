@@ -7,8 +7,8 @@ import org.scoutfs.archive.storage.StorageOptions;
 import picocli.CommandLine.Option;
 
 /**
- * Options of a command for all its stores in S3 buckets. The same names, without dashes, may stand in the name of one
- * store, which counts more: see {@link S3Settings}.
+ * The options of a command for all its stores in S3 buckets. The place of one store may have the same options without
+ * dashes, and those override these: see {@link S3Settings}.
  */
 public final class S3Options implements StorageOptions {
     @Option(
@@ -30,9 +30,8 @@ public final class S3Options implements StorageOptions {
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            description =
-                    "Look for the S3 bucket in this region. Default: AWS_REGION, that of the profile, or us-east-1"
-                            + " with --endpoint.")
+            description = "Look for the S3 bucket in this region. Default: AWS_REGION, else the profile's region, else"
+                    + " us-east-1 with --endpoint.")
     private @Nullable String region;
 
     @Option(
@@ -40,13 +39,13 @@ public final class S3Options implements StorageOptions {
             paramLabel = "PROFILE",
             description =
                     "Use this profile of ~/.aws/credentials and ~/.aws/config for S3. Default: AWS_PROFILE, or the"
-                            + " profile default.")
+                            + " profile named default.")
     private @Nullable String profile;
 
     @Option(
             names = "--ca-bundle",
             paramLabel = "FILE",
-            description = "Trust S3 servers with certificates of this file, too, in PEM form. Default: AWS_CA_BUNDLE.")
+            description = "Also trust the CA certificates in this PEM file for S3 servers. Default: AWS_CA_BUNDLE.")
     private @Nullable String caBundle;
 
     @Option(
@@ -60,22 +59,22 @@ public final class S3Options implements StorageOptions {
     @Option(
             names = "--restore-days",
             paramLabel = "DAYS",
-            description = "Keep the copy of an S3 object from a cold class for so many days. Default: 7.")
+            description = "Keep a restored copy of a cold S3 object for this many days. Default: 7.")
     private @Nullable String restoreDays;
 
     @Option(
             names = "--restore-tier",
             paramLabel = "TIER",
-            description = "Ask for S3 objects of cold classes with this tier: Expedited, Standard (default) or Bulk.")
+            description = "Restore cold S3 objects with this retrieval tier: Expedited, Standard (default) or Bulk.")
     private @Nullable String restoreTier;
 
     private @Nullable String mountPoint;
 
     /**
-     * Says which agent's credentials count if the command has none of its own.
+     * Chooses the agent whose credentials are used if the command has none of its own.
      *
      * @param absolute the mount point of the volume
-     * @return these options, which are changed
+     * @return this object
      */
     public S3Options forMount(String absolute) {
         mountPoint = absolute;

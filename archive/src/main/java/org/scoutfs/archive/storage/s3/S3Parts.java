@@ -10,7 +10,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.Part;
 
-/** One upload in parts, new or taken up where another process has left it. All threads may send. */
+/** One multipart upload, either new or resumed from another process. Any thread may send parts. */
 final class S3Parts {
     private final S3Bucket bucket;
     private final String name;
@@ -19,8 +19,10 @@ final class S3Parts {
     private final Runnable atEnd;
 
     /**
-     * @param there parts that the server has already, by number
-     * @param atEnd once the upload is not this object's any more
+     * Wraps an upload that has been started on the server.
+     *
+     * @param there the parts that the server already has, by number
+     * @param atEnd runs when this instance has finished, removed or left the upload
      */
     S3Parts(S3Bucket bucket, String name, String uploadId, Map<Integer, Part> there, Runnable atEnd) {
         this.bucket = bucket;
@@ -30,10 +32,11 @@ final class S3Parts {
         this.atEnd = atEnd;
     }
 
-    /** Sends a part, unless the server has the same. Numbers begin with 1. */
+    /** Sends a part, unless the server already has an identical one. Part numbers begin with 1. */
     CompletedPart send(int number, byte[] part, int length) throws IOException {
         if (number > PartSizes.MAX_PARTS) {
-            throw new RejectedObjectException("object " + name + " is longer than was said when it was begun");
+            throw new RejectedObjectException(
+                    "object " + name + " has grown beyond the size that its upload was started for");
         }
         Md5 digest = Md5.of(part, length);
         Part same = there.get(number);
@@ -59,15 +62,18 @@ final class S3Parts {
     }
 
     /**
-     * @param sent all parts in their order, with so many bytes
-     * @return the normal ETag of the object
+     * Completes the upload, and checks the length of the object.
+     *
+     * @param sent all parts, in order
+     * @param bytes the total size of the parts
+     * @return the normalized ETag of the object
      */
     String finish(List<CompletedPart> sent, long bytes) throws IOException {
         CompletedMultipartUpload all =
                 CompletedMultipartUpload.builder().parts(sent).build();
         AtomicInteger tries = new AtomicInteger();
         try {
-            bucket.requests().send("finish " + bucket.place(name), () -> {
+            bucket.requests().send("finish the upload of " + bucket.place(name), () -> {
                 tries.incrementAndGet();
                 return bucket.client()
                         .completeMultipartUpload(request -> request.bucket(bucket.bucket())
@@ -76,16 +82,17 @@ final class S3Parts {
                                 .multipartUpload(all));
             });
         } catch (RefusedException e) {
-            // An answer may have been lost, and the request was sent again. If not, what is there is an older object.
+            // After a retry, 404 may mean that the first try succeeded and its answer was lost. Without a retry, an
+            // existing object is an older one.
             if (e.status() != 404 || tries.get() == 1 || !isThere(bytes)) {
                 throw e;
             }
         }
-        // A server's answer above may have another ETag than the object has from now on.
+        // On some servers the ETag in the answer above differs from the one that the object has from now on.
         HeadObjectResponse object = bucket.head(name);
         if (object.contentLength() != bytes) {
-            throw new IOException("the server made " + object.contentLength() + " bytes of the " + bytes
-                    + " that were sent for " + bucket.place(name));
+            throw new IOException("the server has stored " + object.contentLength() + " bytes, but " + bytes
+                    + " were sent for " + bucket.place(name));
         }
         atEnd.run();
         return ETags.normal(object.eTag());
@@ -99,7 +106,7 @@ final class S3Parts {
         }
     }
 
-    /** For the next one who writes the same object. */
+    /** Leaves the unfinished upload on the server, so that the next writer of the same object can resume it. */
     void leave() {
         atEnd.run();
     }

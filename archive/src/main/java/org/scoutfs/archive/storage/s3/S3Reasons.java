@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.host.HostClock;
 
-/** Says in words for administrators why a request has failed, and what to do. */
+/** Explains to administrators why a request has failed, and what to do. */
 final class S3Reasons {
-    /** In Amazon's own words. */
+    /** Finds the bucket's region in the text of Amazon's error message. */
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
 
     private static final String AGENTS_KEYS = ", and the agent's keys in /etc/scoutfs/archive*.conf";
@@ -22,7 +22,11 @@ final class S3Reasons {
     private final String server;
     private final HostClock clock;
 
-    /** @param server as the user knows it */
+    /**
+     * Creates the explanations for one bucket.
+     *
+     * @param server how messages name the server
+     */
     S3Reasons(String bucket, String server, HostClock clock) {
         this.bucket = bucket;
         this.server = server;
@@ -40,12 +44,12 @@ final class S3Reasons {
         }
         if (failure.find(UnknownHostException.class) != null) {
             return "no host of the name '" + S3Failure.text(failure.root())
-                    + "' is known: check the endpoint and the name service; a server that knows buckets only as"
-                    + " folders needs --path-style";
+                    + "' is known: check the endpoint and the name service; a server without host names"
+                    + " for its buckets needs --path-style";
         }
         if (failure.isCertificate()) {
             return "the certificate of " + server + " is not trusted (" + S3Failure.text(failure.root())
-                    + "): if an authority of your own has signed it, name that one's certificate with --ca-bundle";
+                    + "): if your own certificate authority has signed it, give the CA certificate with --ca-bundle";
         }
         if (failure.isPlainText()) {
             return server + " does not speak TLS there: write http:// instead of https://, or another port";
@@ -92,13 +96,16 @@ final class S3Reasons {
             case 301, 307 -> region(failure);
             case 403 ->
                 "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'" + words(failure);
-            case 413 -> "the request is larger than " + server + " or a proxy before it takes" + words(failure);
+            case 413 -> "the request is too large for " + server + " or for a proxy in front of it" + words(failure);
             case 507 -> "the disks of " + server + " are full" + words(failure);
             default -> server + " answers with status " + failure.status() + words(failure);
         };
     }
 
-    /** What the server said, for its own administrators. */
+    /**
+     * Returns the server's error code and message in parentheses, for the server's administrators; empty if there are
+     * none.
+     */
     private static String words(S3Failure failure) {
         String words = (failure.code() + " " + failure.message()).strip();
         return words.isEmpty() ? "" : " (" + words + ")";
@@ -121,7 +128,7 @@ final class S3Reasons {
                         theirs, Instant.ofEpochSecond(clock.wallTime().seconds())));
         return "the clock of this host is "
                 + ahead.map(S3Reasons::difference).orElse("too far from the server's")
-                + ": set it, and keep it right with a time service";
+                + ": set it, and keep it in sync with a time service";
     }
 
     private static String difference(Duration ahead) {
@@ -130,7 +137,7 @@ final class S3Reasons {
         return span + (ahead.isNegative() ? " behind" : " ahead of") + " the server's";
     }
 
-    /** Of a header. */
+    /** Parses the value of a Date header. */
     static Optional<Instant> time(String date) {
         try {
             return Optional.of(Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date)));

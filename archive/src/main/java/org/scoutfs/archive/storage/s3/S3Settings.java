@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.StorageOptions;
 
 /**
- * How to reach a bucket and what to do there: what the store's name says, else the command's options, else the
+ * The settings for one bucket. Each comes from the store's place, else from the command's options, else from the
  * environment.
  *
- * @param endpoint null: Amazon's for the region
- * @param pathStyle null: with an endpoint of one's own
- * @param region null: the profile's, or where this host runs
- * @param profile null: the one that has no name
- * @param caBundle path of a file; null: only well-known certificates count
- * @param storageClass of objects with contents of files; null: the server's usual one
- * @param restoreDays how long copies from cold classes stay
- * @param restoreTier how fast they come
+ * @param endpoint null means Amazon's endpoint for the region
+ * @param pathStyle whether the bucket's name goes into the path of requests; null means only with a custom endpoint
+ * @param region null means the profile's region, or the one in which this host runs
+ * @param profile null means the default profile
+ * @param caBundle the path of a file with certificates to trust; null means only the well-known ones
+ * @param storageClass the class for objects with file contents; null means the server's default
+ * @param restoreDays how long a restored copy of a cold object is kept
+ * @param restoreTier how fast cold objects are restored
  */
 record S3Settings(
         @Nullable URI endpoint,
@@ -46,12 +46,16 @@ record S3Settings(
     private static final int MAX_DAYS = 36_500;
     private static final List<String> TIERS = List.of("Expedited", "Standard", "Bulk");
 
-    /** @throws IllegalArgumentException in words for the user */
+    /**
+     * Combines the settings from the place, the options and the environment.
+     *
+     * @throws IllegalArgumentException if one is invalid; the message is for the user
+     */
     static S3Settings of(S3Name name, StorageOptions options, S3Environment environment) {
         for (String key : name.options().keySet()) {
             if (!NAMES.contains(key)) {
-                throw new IllegalArgumentException(
-                        "'" + key + "' in the store's name is none of " + String.join(", ", NAMES));
+                throw new IllegalArgumentException("'" + key
+                        + "' in the store's place is not a known option; use one of " + String.join(", ", NAMES));
             }
         }
         Map<String, String> values = new HashMap<>();
@@ -82,7 +86,7 @@ record S3Settings(
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // said below
+            // The exception below reports it.
         }
         throw new IllegalArgumentException("endpoint '" + text + "' is not of the form https://HOST[:PORT]");
     }
@@ -92,7 +96,7 @@ record S3Settings(
             case null -> null;
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException(PATH_STYLE + " is '" + text + "', and not true or false");
+            default -> throw new IllegalArgumentException(PATH_STYLE + " is '" + text + "', but must be true or false");
         };
     }
 
@@ -106,7 +110,7 @@ record S3Settings(
                 return days;
             }
         }
-        throw new IllegalArgumentException(RESTORE_DAYS + " is '" + text + "', and not 1 to " + MAX_DAYS);
+        throw new IllegalArgumentException(RESTORE_DAYS + " is '" + text + "', but must be 1 to " + MAX_DAYS);
     }
 
     private static String tier(String text) {
@@ -114,6 +118,6 @@ record S3Settings(
                 .filter(text::equalsIgnoreCase)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        RESTORE_TIER + " is '" + text + "', and none of " + String.join(", ", TIERS)));
+                        RESTORE_TIER + " is '" + text + "', but must be one of " + String.join(", ", TIERS)));
     }
 }

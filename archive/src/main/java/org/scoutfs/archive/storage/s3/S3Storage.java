@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** An S3 bucket, or what is under a prefix in one. */
+/** Stores objects in an S3 bucket, or under a prefix in one. */
 public final class S3Storage implements ObjectStorage {
     private final String location;
     private final S3Bucket bucket;
@@ -31,7 +31,9 @@ public final class S3Storage implements ObjectStorage {
     private final S3Deletion deletion;
     private final Versioning versioning;
 
-    /** Whether the bucket has answered: then an answer without a code that something is missing means the object. */
+    /**
+     * Whether the bucket is known to exist. From then on, a 404 without an error code means that the object is missing.
+     */
     private volatile boolean bucketIsKnown;
 
     private S3Storage(String location, S3Bucket bucket, Versioning versioning, HostClock clock, HostRandom random) {
@@ -45,7 +47,7 @@ public final class S3Storage implements ObjectStorage {
     }
 
     /**
-     * Sends nothing yet.
+     * Opens the storage without sending a request.
      *
      * @param text {@code s3://BUCKET/PREFIX?option=value}
      */
@@ -165,7 +167,8 @@ public final class S3Storage implements ObjectStorage {
                     ETags.normal(object.eTag()));
         } catch (RefusedException e) {
             if (!e.isMissingObject() || !bucketIsKnown) {
-                // Answers to HEAD have no words. If the bucket does not work, this throws one that has.
+                // Answers to HEAD have no error message. If the bucket itself does not work, this listing fails with
+                // one.
                 ListObjectsV2Response _ = page(name, null, 1);
                 bucketIsKnown = true;
             }
@@ -224,7 +227,10 @@ public final class S3Storage implements ObjectStorage {
                 : "";
     }
 
-    /** The newest is the most likely to be from after versioning was turned on; the lock is among these. */
+    /**
+     * Sends HEAD for the newest object at the top of the store, where the lock is too. The newest is the most likely to
+     * have been written after versioning was turned on.
+     */
     private void headNewestAtTop() throws IOException {
         ListObjectsV2Response top = bucket.requests()
                 .send(

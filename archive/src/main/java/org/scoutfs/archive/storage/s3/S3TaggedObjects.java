@@ -7,14 +7,19 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.TaggedObjects;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
-/** Reads and writes the objects of locks. Their tags are ETags, and conditions are If-Match and If-None-Match. */
+/**
+ * Reads and writes lock objects in a bucket. Their tags are ETags, and the conditions are If-Match and If-None-Match.
+ */
 final class S3TaggedObjects implements TaggedObjects {
     private final S3Bucket bucket;
 
-    /** The server refuses every write that has a condition. */
+    /** Whether the server has rejected conditional writes as unsupported. */
     private volatile boolean refusesConditions;
 
-    /** ETags go without the quotes that HTTP wants, since Ceph takes them only so, until a server wants them. */
+    /**
+     * Whether ETags are sent with the quotes that HTTP requires. At first they are not, because Ceph accepts them only
+     * without.
+     */
     private volatile boolean wantsQuotes;
 
     S3TaggedObjects(S3Bucket bucket) {
@@ -47,7 +52,10 @@ final class S3TaggedObjects implements TaggedObjects {
                         : request -> request.ifMatch(spelled(expectedTag, wantsQuotes)));
     }
 
-    /** The server may want the other spelling of ETags. */
+    /**
+     * Retries the write with the other spelling of the ETag, with or without quotes, and keeps that spelling if it
+     * works.
+     */
     @Override
     public @Nullable String writeAfterWrongRefusal(String name, byte[] bytes, String expectedTag) throws IOException {
         boolean quotes = !wantsQuotes;

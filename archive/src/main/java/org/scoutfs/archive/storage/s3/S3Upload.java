@@ -17,8 +17,8 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Collects bytes until a part is full, and sends it when more come, beside as many others as the link takes. What fits
- * into one part goes with one request at the end.
+ * Uploads one object. It collects bytes until a part is full, and sends the part when more bytes come, with as many
+ * parts in flight as the link allows. An object that fits into one part is sent with a single request at the end.
  */
 final class S3Upload implements ObjectStorage.Upload {
     private static final int MIN_BUFFER = 64 << 10;
@@ -77,7 +77,10 @@ final class S3Upload implements ObjectStorage.Upload {
         void run(S3Parts upload) throws IOException;
     }
 
-    /** Notes whether a failure is the server's, so that the upload is worth keeping. */
+    /**
+     * Runs a step of the multipart upload, which it starts if necessary. Notes whether a failure is the server's,
+     * because then the upload is worth keeping.
+     */
     private void guarded(Step step) throws IOException {
         failed = true;
         if (parts == null) {
@@ -92,7 +95,10 @@ final class S3Upload implements ObjectStorage.Upload {
         failed = false;
     }
 
-    /** Without a slot it waits for its own parts, and then sends this one itself. */
+    /**
+     * Starts sending the full part in the background. If the link has no free slot, waits for this upload's parts in
+     * flight, and as a last resort sends the part on the calling thread.
+     */
     private void sendPart(S3Parts upload) throws IOException {
         while (!inFlight.isEmpty() && inFlight.element().isDone()) {
             awaitOldest();
@@ -155,15 +161,18 @@ final class S3Upload implements ObjectStorage.Upload {
         request.storageClass(storageClass);
     }
 
-    /** If the server did not work, what it has got stays for the next try. Parts of a rejected object go. */
+    /**
+     * Ends the upload. If the server has failed, the parts that it has received stay for the next try. Otherwise the
+     * parts of an unfinished or rejected object are removed.
+     */
     @Override
     public void close() throws IOException {
-        // A part that arrives later would outlive the removal, or replace that of the next try.
+        // Wait for the parts in flight: a late one would survive the removal, or replace a part of the next try.
         while (!inFlight.isEmpty()) {
             try {
                 awaitOldest();
             } catch (IOException e) {
-                // The object is given up anyway.
+                // The upload is being abandoned anyway.
             }
         }
         if (parts != null && !finished) {

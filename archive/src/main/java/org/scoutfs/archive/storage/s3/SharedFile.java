@@ -14,7 +14,10 @@ import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.profiles.ProfileFile;
 
-/** Reads {@code ~/.aws/credentials} and {@code ~/.aws/config} as people and their editors write them. */
+/**
+ * Reads {@code ~/.aws/credentials} and {@code ~/.aws/config}, tolerating the quotes, upper case and encodings that
+ * people and their editors produce.
+ */
 final class SharedFile {
     private static final Pattern PROPERTY = Pattern.compile("(\\s*[\\w-]+\\s*)=(.*)");
     private static final Pattern QUOTED = Pattern.compile("(?:\"([^\"]*)\"|'([^']*)')(?:\\s+[#;].*)?");
@@ -34,12 +37,12 @@ final class SharedFile {
         } catch (AccessDeniedException e) {
             throw new IOException("cannot read " + NameText.of(file) + ": permission denied", e);
         } catch (IllegalArgumentException e) {
-            // the library's message has the line's number, and none of its text
+            // The library's message has the number of the line, but none of its possibly secret text.
             throw new IOException("cannot use " + NameText.of(file) + ": " + e.getMessage() + "; correct that line", e);
         }
     }
 
-    /** With its key in lower case and its value without quotes. */
+    /** Returns a line with its key in lower case and its value without quotes. */
     private static String clean(String line) {
         Matcher property = PROPERTY.matcher(line);
         if (!property.matches()) {
@@ -48,7 +51,7 @@ final class SharedFile {
         String key = property.group(1).toLowerCase(Locale.ROOT);
         String value = PastedText.strip(property.group(2));
         Matcher quoted = QUOTED.matcher(value);
-        // a shell runs credential_process, and needs its quotes
+        // A shell runs credential_process, and needs its quotes.
         if (quoted.matches() && !key.strip().equals("credential_process")) {
             value = quoted.group(quoted.group(1) != null ? 1 : 2);
         }

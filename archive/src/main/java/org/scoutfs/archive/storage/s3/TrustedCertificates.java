@@ -18,11 +18,15 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 
-/** Certificates that may sign those of servers: the well-known ones of this Java, and a site's own. */
+/** The certificates that are trusted to sign those of servers: the JDK's well-known ones, and a site's own. */
 final class TrustedCertificates {
     private TrustedCertificates() {}
 
-    /** @param bundle in PEM form */
+    /**
+     * Returns trust managers for the well-known certificates and those in a file.
+     *
+     * @param bundle a file of certificates in PEM form
+     */
     static TlsTrustManagersProvider with(Path bundle) throws IOException {
         try {
             List<Certificate> all = new ArrayList<>(wellKnown());
@@ -37,9 +41,9 @@ final class TrustedCertificates {
             TrustManager[] managers = managers(store);
             return () -> managers;
         } catch (NoSuchFileException e) {
-            throw new IOException("the file with certificates " + bundle + " does not exist", e);
+            throw new IOException("the certificate file " + bundle + " does not exist", e);
         } catch (GeneralSecurityException e) {
-            throw new IOException("the file with certificates " + bundle + " cannot be used: " + e.getMessage(), e);
+            throw new IOException("the certificate file " + bundle + " cannot be used: " + e.getMessage(), e);
         }
     }
 

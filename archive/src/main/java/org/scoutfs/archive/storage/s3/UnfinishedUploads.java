@@ -19,11 +19,11 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.Part;
 
 /**
- * Uploads in parts that were begun and not finished: those of this process, and those of dead ones. Who writes the same
- * object again goes on with them; those to which nothing was added for a day are removed.
+ * Manages unfinished multipart uploads, of this process and of dead ones. The next writer of the same object resumes
+ * such an upload. An upload that has received nothing for a day is removed.
  */
 final class UnfinishedUploads {
-    /** By the server's clock. */
+    /** How long an upload may be idle before it is removed, by the server's clock. */
     private static final Duration QUIET = Duration.ofDays(1);
 
     private static final long POLL_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -33,7 +33,11 @@ final class UnfinishedUploads {
     private final Set<String> own = ConcurrentHashMap.newKeySet();
     private long nextPollNanos;
 
-    /** @param serverTime when it was listed; null if the server does not say */
+    /**
+     * An unfinished upload from a listing.
+     *
+     * @param serverTime the server's time when it was listed; null if the server does not say
+     */
     private record Found(
             String object, MultipartUpload upload, @Nullable Instant serverTime) {}
 
@@ -43,7 +47,7 @@ final class UnfinishedUploads {
         nextPollNanos = clock.nanoTime();
     }
 
-    /** The last unfinished upload of an object, or a new one. */
+    /** Resumes the latest unfinished upload of an object, or starts a new one. */
     S3Parts take(String name, @Nullable String storageClass) throws IOException {
         List<Found> found = list(name);
         found.removeIf(one -> !one.object.equals(name));
@@ -60,7 +64,7 @@ final class UnfinishedUploads {
         }
         String id = bucket.requests()
                 .send(
-                        "begin " + bucket.place(name),
+                        "begin the upload of " + bucket.place(name),
                         () -> bucket.client()
                                 .createMultipartUpload(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
@@ -70,7 +74,11 @@ final class UnfinishedUploads {
         return new S3Parts(bucket, name, id, Map.of(), () -> own.remove(id));
     }
 
-    /** @return bytes that were freed */
+    /**
+     * Removes the uploads that have been idle for a day. Checks at most once an hour.
+     *
+     * @return the number of bytes freed
+     */
     synchronized long removeQuiet() throws IOException {
         if (clock.nanoTime() - nextPollNanos < 0) {
             return 0;
@@ -101,7 +109,7 @@ final class UnfinishedUploads {
         return time == null || time.isBefore(border);
     }
 
-    /** None if the server cannot list them. */
+    /** Returns the unfinished uploads under a prefix; none if the server cannot list them. */
     private List<Found> list(String prefix) throws IOException {
         try {
             return listed(prefix);
@@ -113,7 +121,10 @@ final class UnfinishedUploads {
         }
     }
 
-    /** Also the answer of {@code rclone serve s3} to a listing when it has no uploads. */
+    /**
+     * Whether the server says that the upload does not exist. {@code rclone serve s3} also answers so to a listing when
+     * it has no uploads.
+     */
     private static boolean isGone(RefusedException refused) {
         return refused.code().equals("NoSuchUpload");
     }
@@ -142,7 +153,10 @@ final class UnfinishedUploads {
         return found;
     }
 
-    /** Null if the upload has ended since it was listed, or the server cannot list parts. */
+    /**
+     * Returns the parts of an upload. Returns null if it has ended since it was listed, or the server cannot list
+     * parts.
+     */
     private @Nullable List<Part> parts(String name, String uploadId) throws IOException {
         try {
             return listedParts(name, uploadId);
@@ -172,12 +186,12 @@ final class UnfinishedUploads {
         return parts;
     }
 
-    /** One that is gone counts as removed. */
+    /** Removes an unfinished upload. One that is already gone is not an error. */
     static void abort(S3Bucket bucket, String name, String uploadId) throws IOException {
         try {
             bucket.requests()
                     .send(
-                            "give up " + bucket.place(name),
+                            "cancel the upload of " + bucket.place(name),
                             () -> bucket.client()
                                     .abortMultipartUpload(request -> request.bucket(bucket.bucket())
                                             .key(bucket.key(name))

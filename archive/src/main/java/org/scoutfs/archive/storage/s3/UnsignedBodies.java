@@ -13,9 +13,10 @@ import software.amazon.awssdk.identity.spi.IdentityProvider;
 import software.amazon.awssdk.identity.spi.IdentityProviders;
 
 /**
- * A trick: without TLS the library hashes each body with SHA-256 for its signature, and the server does that again. The
- * signature covers the header Content-MD5, which the server compares with the body. So uploads are signed without their
- * bodies, as they are with TLS. That saves one pass over all contents on each side ({@code bench/far.sh}).
+ * Signs uploads without their bodies, as the library already does over TLS. Without TLS, the library would hash each
+ * body with SHA-256 for the signature, and the server would do so again. The body stays protected, because the
+ * signature covers the header Content-MD5, which the server compares with it. This saves one pass over all contents on
+ * each side ({@code bench/far.sh}).
  */
 final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
     private final AwsV4AuthScheme usual = AwsV4AuthScheme.create();

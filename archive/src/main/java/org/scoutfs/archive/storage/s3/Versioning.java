@@ -6,13 +6,13 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /**
- * Finds out whether a bucket keeps old versions of objects. It sees all answers of the server: without the right to
- * ask, a version id in one of them is the evidence. All threads.
+ * Finds out whether a bucket keeps old versions of objects. If the credentials may not ask for that, a version id in
+ * any answer of the server is the evidence, so this class sees all answers. Thread-safe.
  */
 final class Versioning implements ExecutionInterceptor {
     private volatile boolean sawVersion;
 
-    /** Makes the server answer about some object of the store. */
+    /** Sends a request about some object of the store, so that the answer can show a version id. */
     @FunctionalInterface
     interface Probe {
         void send() throws IOException;
@@ -29,7 +29,10 @@ final class Versioning implements ExecutionInterceptor {
         }
     }
 
-    /** Suspended versioning counts: objects from before keep their versions. */
+    /**
+     * Whether the bucket keeps old versions. Suspended versioning counts, because objects from before keep their
+     * versions.
+     */
     boolean isUsed(S3Bucket bucket, Probe probe) throws IOException {
         try {
             String status = bucket.requests()

@@ -27,13 +27,14 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
 /**
- * The role of a Kubernetes pod or the like: exchanges the token of a file for keys, with the unsigned request
- * AssumeRoleWithWebIdentity. The library would need its whole STS client for that. All threads.
+ * Provides the credentials of a Kubernetes pod or a similar workload. It exchanges a token from a file for keys, with
+ * the unsigned request AssumeRoleWithWebIdentity. Amazon's library would need its whole STS client for that.
+ * Thread-safe.
  */
 final class WebIdentity implements AwsCredentialsProvider {
     static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
 
-    /** Every role allows sessions of an hour. */
+    /** The length of the session that is requested. Every role allows an hour. */
     private static final long SESSION_SECONDS = 3600;
 
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(SESSION_SECONDS / 2);
@@ -50,7 +51,7 @@ final class WebIdentity implements AwsCredentialsProvider {
     @GuardedBy("this")
     private long fetchedNanos;
 
-    /** Its message is for administrators. */
+    /** The web identity has yielded no credentials. The message is for administrators. */
     static final class Failure extends SdkClientException {
         private static final long serialVersionUID = 1L;
 
@@ -81,7 +82,7 @@ final class WebIdentity implements AwsCredentialsProvider {
         return keys;
     }
 
-    /** The token is read each time: its owner replaces the file. */
+    /** Builds the body of the request. Reads the token each time, because its issuer replaces the file. */
     private String form() {
         String file = Objects.requireNonNull(environment.first(TOKEN_FILE));
         String role = environment.first("AWS_ROLE_ARN");
@@ -136,7 +137,7 @@ final class WebIdentity implements AwsCredentialsProvider {
         return AwsSessionCredentials.create(key, secret, element(answer, "SessionToken"));
     }
 
-    /** Empty if there is none. */
+    /** Returns the text of an XML element; empty if there is no such element. */
     private static String element(String xml, String name) {
         Matcher matcher = Pattern.compile("<" + name + ">([^<]*)<").matcher(xml);
         return matcher.find() ? matcher.group(1).strip() : "";

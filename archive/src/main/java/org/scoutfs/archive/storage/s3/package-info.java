@@ -1,16 +1,17 @@
 /**
- * Objects in S3 buckets: {@link org.scoutfs.archive.storage.s3.S3Storage}. The only package that uses Amazon's library,
- * which only some commands have on their class path. {@link org.scoutfs.archive.storage.s3.S3Options} is part of the
- * command model and {@link org.scoutfs.archive.storage.s3.S3Kind} of the registry, so both must load without it.
+ * Keeps objects in S3 buckets: see {@link org.scoutfs.archive.storage.s3.S3Storage}. This is the only package that uses
+ * Amazon's library, which only some commands have on their class path. {@link org.scoutfs.archive.storage.s3.S3Options}
+ * is part of the command model and {@link org.scoutfs.archive.storage.s3.S3Kind} of the registry, so both must load
+ * without it.
  *
  * <ul>
  *   <li>Nothing outside of the store's prefix is read, written, listed or removed: {@code S3Bucket} makes all keys.
- *   <li>{@code RetriedRequests} sends each request, and decides alone whether it is sent again; the library does not.
+ *   <li>{@code RetriedRequests} sends each request, and decides whether to retry it; the library never retries.
  *   <li>Each upload in progress has memory for one part, 16 MiB for objects up to 156 GiB, and up to 525 MiB for those
  *       of 5 TiB.
  *   <li>An unfinished upload stays if the server or this process has failed, and the next writer of the same object
- *       goes on with it.
- *   <li>All threads may use all classes, but for those of one upload.
+ *       resumes it.
+ *   <li>All classes are thread-safe, except {@code S3Upload}.
  * </ul>
  *
  * <pre>

@@ -11,12 +11,12 @@ import org.scoutfs.archive.tape.maintenance.CartridgeUse;
 import org.scoutfs.archive.tape.maintenance.Losses;
 import org.scoutfs.archive.tape.maintenance.Repack;
 
-/** What commands can ask of the process with the tape drives. */
+/** The kinds of job that commands can request from the process that has the tape drives. */
 public final class JobKinds {
-    /** Only an agent can do this one. */
+    /** The job that writes waiting files to tape now. Only an agent can run it. */
     public static final String WRITE = "write";
 
-    /** By their names in requests. */
+    /** All kinds of job, by the names that requests use for them. */
     public static final Map<String, TapeJob> ALL = Map.ofEntries(
             Map.entry(LabelJob.KIND, LabelJob::run),
             Map.entry(RebuildJob.KIND, RebuildJob::run),

@@ -17,9 +17,12 @@ import org.scoutfs.tape.device.TapeAlert;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
 
-/** Makes the {@link LibraryReport} of one store. It asks no device. One thread at a time. */
+/** Builds the {@link LibraryReport} of one store without sending any command to a device. Not thread-safe. */
 final class LibraryWatch {
-    /** The records of a store without cartridges would be listed for each report. */
+    /**
+     * The time between two listings of the cartridge records while a store has none. Otherwise each report would list
+     * them.
+     */
     private static final long LISTING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final CartridgeRecords records;
@@ -32,7 +35,7 @@ final class LibraryWatch {
         this.nextListingNanos = clock.nanoTime();
     }
 
-    /** Null while the library is not known. */
+    /** Returns the current report, or null while nothing is known about the library. */
     @Nullable
     LibraryReport report(Library library, LibraryReport.Queues queues) throws IOException {
         LibraryState state = library.state();

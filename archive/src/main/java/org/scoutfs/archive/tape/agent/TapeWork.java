@@ -44,14 +44,17 @@ import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
 /**
- * What a session does with the drives of its host: an {@code archive-tape} thread writes for each store,
- * {@code archive-jobs} serves its commands, and {@code archive-recalls} has cartridges read. The devices are open only
- * while this agent is the one to use them.
+ * The work of an agent's session at the drives of its host. An {@code archive-tape} thread writes for each store,
+ * {@code archive-jobs} runs the store's jobs, and {@code archive-recalls} starts the reading of cartridges. The devices
+ * are open only while this agent is responsible for them.
  */
 public final class TapeWork implements Devices {
     private static final long POLL_MS = 1000;
 
-    /** Between two polls of the stores that other processes serve. Requests to buckets are billed. */
+    /**
+     * The time between two polls of the stores that other processes serve. It is long, because bucket requests cost
+     * money.
+     */
     private static final long OTHERS_MS = 30_000;
 
     private final Staging staging;
@@ -67,13 +70,16 @@ public final class TapeWork implements Devices {
     private final boolean hasDrives;
     private final boolean once;
 
-    /** The stores of another volume, as for a drill, whose own agent runs and so has the drives. */
+    /**
+     * The stores that belong to another volume (as in a drill) whose own agent is running, and therefore has the
+     * drives.
+     */
     private final Set<ArchiveStore> servedByOwner = ConcurrentHashMap.newKeySet();
 
-    /** The writers whose threads are in a turn. */
+    /** The writers whose threads are inside {@link #write} at the moment. */
     private final Set<Writer> turning = ConcurrentHashMap.newKeySet();
 
-    /** How often recalls were polled, and found nothing that goes on by itself. */
+    /** The number of polls of the recalls that found no work in progress. */
     private final AtomicLong idlePolls = new AtomicLong();
 
     private record Writer(
@@ -104,7 +110,10 @@ public final class TapeWork implements Devices {
         return store.fsid() != staging.volume().fsid();
     }
 
-    /** Learns what other processes have done with the stores that this agent does not write. */
+    /**
+     * Picks up the changes that other processes have made to the stores that this agent does not write. Returns the
+     * milliseconds until the next call.
+     */
     private long followOthers() throws IOException {
         for (ArchiveStore store : stores.stream().filter(TapeStores::is).toList()) {
             if (isLent(store)) {
@@ -119,7 +128,7 @@ public final class TapeWork implements Devices {
         return OTHERS_MS;
     }
 
-    /** Returns what gives an agent the drives of a host. */
+    /** Returns the factory that gives an agent access to the drives of a host. */
     public static Devices.Factory of(TapeAccess access) {
         return new Devices.Factory() {
             @Override
@@ -156,7 +165,7 @@ public final class TapeWork implements Devices {
                 log.info(where
                         + (own.isEmpty()
                                 ? ": this agent only stages, and asks the agent there for what is on tape"
-                                : ": the agent there archives into it"));
+                                : ": the agent on that host archives into this store"));
             }
         }
         return own;
@@ -220,7 +229,7 @@ public final class TapeWork implements Devices {
         for (Writer writer : writers) {
             AtomicReference<@Nullable Library> opened = new AtomicReference<>();
             threads.loop("archive-tape", "cannot write to tape, will try again", () -> write(writer, opened));
-            threads.loop("archive-writers", "cannot add a writer", () -> {
+            threads.loop("archive-writers", "cannot start an additional tape writer", () -> {
                 writer.copies.addWriter(
                         work -> threads.start("archive-tape", work::run), () -> threads.isEnding() || !writer.isHeld());
                 return pollMs;
@@ -247,11 +256,13 @@ public final class TapeWork implements Devices {
         if (!once
                 && stores.stream()
                         .anyMatch(store -> TapeStores.is(store) && (isLent(store) || !libraries.has(store)))) {
-            threads.loop("archive-tape-others", "cannot ask who serves a tape store", this::followOthers);
+            threads.loop("archive-tape-others", "cannot check which agent serves a tape store", this::followOthers);
         }
     }
 
-    /** Returns nothing unless this agent serves the drives of the store. */
+    /**
+     * Returns the status lines about the library, or an empty string unless this agent serves the drives of the store.
+     */
     @Override
     public String status(ArchiveStore store) throws IOException {
         Writer writer = writerOf(store);
@@ -263,9 +274,10 @@ public final class TapeWork implements Devices {
     }
 
     /**
-     * An idle agent is to know of failed devices, too. Once they were asked for, the library polls them itself.
+     * Opens the devices of a store's library, so that even an idle agent notices failed ones. From then on the library
+     * polls them itself.
      *
-     * @param opened what this has returned before
+     * @param opened the result of the previous call
      */
     private @Nullable Library openDevices(ArchiveStore store, @Nullable Library opened) {
         Library library = opened;
@@ -276,7 +288,7 @@ public final class TapeWork implements Devices {
                 int _ = library.drives();
             }
         } catch (IOException e) {
-            // The library reports it.
+            // The library reports the failure itself.
         }
         return library;
     }
@@ -300,7 +312,10 @@ public final class TapeWork implements Devices {
         }
     }
 
-    /** The session waits for this thread, and so for the last reports of the jobs. */
+    /**
+     * Waits until the session ends and all jobs have ended. The session waits for this thread, and thereby for the
+     * final reports of the jobs.
+     */
     private void awaitJobs(Writer writer) throws InterruptedException {
         threads.pause(Long.MAX_VALUE);
         while (!writer.jobs.isIdle()) {
@@ -312,8 +327,8 @@ public final class TapeWork implements Devices {
         boolean busy = false;
         try {
             busy = recalls.poll();
-            // A file that waits for a cartridge leaves the order now and then, and comes again. A library that was
-            // closed meanwhile would never get to eject for the operator.
+            // A file that waits for a cartridge drops out of the recall order from time to time, and comes back. If the
+            // library were closed meanwhile, it would never eject a cartridge for the operator.
             if (order.size() == 0
                     && !busy
                     && writers.stream().noneMatch(this::mayWrite)
@@ -335,7 +350,7 @@ public final class TapeWork implements Devices {
 
     @Override
     public boolean awaitRecalls() throws InterruptedException {
-        // The poll that is under way may have begun before the last file came.
+        // Waits for two polls, because the poll in progress may have begun before the last file was queued.
         long polls = idlePolls.get() + 2;
         if (hasDrives) {
             threads.pause(Long.MAX_VALUE, () -> idlePolls.get() >= polls);
@@ -367,7 +382,10 @@ public final class TapeWork implements Devices {
         return all;
     }
 
-    /** A drive cannot be interrupted, so each store gets a thread that may be left behind. */
+    /**
+     * Writes the latest state of each catalog to tape when the agent stops. A drive cannot be interrupted, so each
+     * store gets its own thread, which is abandoned if time runs out.
+     */
     @Override
     public void saveCatalogs(BooleanSupplier late) throws InterruptedException {
         AtomicInteger running = new AtomicInteger();

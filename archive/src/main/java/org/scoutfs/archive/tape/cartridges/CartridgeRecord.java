@@ -20,16 +20,17 @@ import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.TarLocation;
 
 /**
- * What a store knows of one of its cartridges.
+ * What a store knows about one of its cartridges.
  *
- * @param last the last archive that is confirmed and recorded, or the label
- * @param bytes of all archives
- * @param writtenSeconds when the last archive was begun; 0 if it has none, or an earlier release has written them
- * @param errors of reading and writing
- * @param verifiedSeconds when all of it was last read; 0 if never
- * @param problem the last one; empty if there was none
- * @param origins for each labelling, the tape files of this cartridge with pieces whose origin has that labelling.
- *     After a rebuild they show where to search for such a piece
+ * @param last the location of the last tar file that is confirmed and recorded, or of the label if there is none
+ * @param bytes the total size of all tar files
+ * @param writtenSeconds when the last tar file was begun; 0 if there is none, or if an older version of ScoutFS wrote
+ *     them
+ * @param errors the number of read and write errors
+ * @param verifiedSeconds when the whole cartridge was last read; 0 if never
+ * @param problem the most recent problem; empty if there was none
+ * @param origins for each labelling, the range of tape files on this cartridge that hold pieces whose origin has that
+ *     labelling. After a rebuild, these ranges show where to search for such a piece
  */
 public record CartridgeRecord(
         Label label,
@@ -45,25 +46,33 @@ public record CartridgeRecord(
 
     private static final Pattern SPAN = Pattern.compile("(\\p{XDigit}{16}):(\\d{1,9}):(\\d{1,9})");
 
-    /** The tape files from one to another. */
+    /** A range of tape file numbers, including both ends. */
     public record Span(int first, int last) {
         Span with(Span other) {
             return new Span(Math.min(first, other.first), Math.max(last, other.last));
         }
     }
 
-    /** From better to worse. */
+    /** The states of a cartridge, ordered from best to worst. */
     public enum State {
         OPEN,
-        /** It takes no more archives. */
+        /** No more tar files are written to the cartridge. */
         FULL,
-        /** A read has failed. Other copies are preferred, and no file is released by a copy on it. */
+        /**
+         * A read has failed. Other copies are preferred, and a copy on this cartridge does not allow a file to be
+         * released.
+         */
         SUSPECT,
-        /** An operator has taken it out of use: it is not loaded, and no file is released by a copy on it. */
+        /**
+         * An operator has taken the cartridge out of use. It is not loaded, and a copy on it does not allow a file to
+         * be released.
+         */
         DISABLED,
-        /** After a rebuild of the warm place: it was not read to its end, so what it has is not known. */
+        /**
+         * The cartridge has not been read to its end since the warm place was rebuilt, so its contents are not known.
+         */
         UNSEEN,
-        /** An administrator has given it up: its copies count as damaged. */
+        /** An administrator has declared the cartridge lost. The copies on it count as damaged. */
         LOST;
 
         /** Whether a file may have its only copy on such a cartridge. */
@@ -72,17 +81,17 @@ public record CartridgeRecord(
         }
     }
 
-    /** Whether it can be part of the names of objects. */
+    /** Returns whether a text is a valid barcode, and therefore safe as part of an object name. */
     public static boolean isBarcode(String text) {
         return BARCODE.matcher(text).matches();
     }
 
-    /** Of a cartridge that was labelled just now. */
+    /** Returns the record of a newly labelled, empty cartridge. */
     public static CartridgeRecord of(Label label) {
         return new CartridgeRecord(label, label.place(), 0, 0, State.OPEN, 0, 0, "", Map.of());
     }
 
-    /** Of those that are in a state. */
+    /** Returns the barcodes of the cartridges that are in the given state. */
     public static List<String> barcodes(List<CartridgeRecord> records, State state) {
         return records.stream()
                 .filter(record -> record.state == state)
@@ -94,28 +103,34 @@ public record CartridgeRecord(
         return label.barcode();
     }
 
-    /** Whether it is known to have no archive. */
+    /** Returns whether the cartridge is known to hold no tar file. */
     public boolean isEmpty() {
         return last.fileNumber() == 0 && state != State.UNSEEN;
     }
 
-    /** Unchanged for an archive that is not behind the last. */
-    CartridgeRecord appended(TarFile archive) {
-        TarLocation place = archive.place();
-        if (place.fileNumber() <= last.fileNumber()) {
+    /**
+     * Returns this record with one more tar file, or unchanged if that tar file does not come after the last recorded
+     * one.
+     */
+    CartridgeRecord appended(TarFile tarFile) {
+        TarLocation location = tarFile.place();
+        if (location.fileNumber() <= last.fileNumber()) {
             return this;
         }
         Map<Long, Span> spans = new TreeMap<>(origins);
-        for (Member member : archive.members()) {
+        for (Member member : tarFile.members()) {
             if (member.origin() != null) {
-                spans.merge(member.origin().labelling(), new Span(place.fileNumber(), place.fileNumber()), Span::with);
+                spans.merge(
+                        member.origin().labelling(),
+                        new Span(location.fileNumber(), location.fileNumber()),
+                        Span::with);
             }
         }
         return new CartridgeRecord(
                 label,
-                place,
-                bytes + place.blocks() * label.blockBytes(),
-                Math.max(writtenSeconds, archive.written().seconds()),
+                location,
+                bytes + location.blocks() * label.blockBytes(),
+                Math.max(writtenSeconds, tarFile.written().seconds()),
                 state,
                 errors,
                 verifiedSeconds,
@@ -124,7 +139,8 @@ public record CartridgeRecord(
     }
 
     /**
-     * For a rebuild that has not read it. It keeps what shows where pieces are, and whether the cartridge was trusted.
+     * Returns this record for a rebuild that has not read the cartridge. The result keeps {@link #origins}, and whether
+     * the cartridge was trusted.
      */
     public CartridgeRecord unseen() {
         return new CartridgeRecord(
@@ -144,23 +160,26 @@ public record CartridgeRecord(
                 label, last, bytes, writtenSeconds, other, errors, verifiedSeconds, problem, origins);
     }
 
-    /** Never to a better state. */
+    /** Returns this record with the given state, unless its current state is already as bad or worse. */
     public CartridgeRecord atLeast(State other) {
         return other.compareTo(state) > 0 ? in(other) : this;
     }
 
-    /** Whether a file may have its only copy on it. */
+    /** Returns whether a file may have its only copy on this cartridge. */
     public boolean isTrusted() {
         return state.isTrusted() || state == State.UNSEEN && errors == 0;
     }
 
-    /** After all of it was read. One that was suspect and is sound stays closed for writing. */
+    /**
+     * Returns this record after the whole cartridge was read. A suspect cartridge that proved sound becomes full, so it
+     * stays closed for writing.
+     */
     public CartridgeRecord verified(long seconds, boolean sound) {
         State next = sound && state == State.SUSPECT ? State.FULL : state;
         return new CartridgeRecord(label, last, bytes, writtenSeconds, next, errors, seconds, problem, origins);
     }
 
-    /** It is not lost after all. */
+    /** Returns this record for a lost cartridge that has turned up again: it becomes suspect. Other states stay. */
     public CartridgeRecord found() {
         return state == State.LOST ? in(State.SUSPECT) : this;
     }
@@ -170,7 +189,7 @@ public record CartridgeRecord(
                 label, last, bytes, writtenSeconds, state, errors + 1, verifiedSeconds, why, origins);
     }
 
-    /** With an empty line behind each. */
+    /** Encodes several records, with an empty line after each. */
     public static byte[] encodeAll(List<CartridgeRecord> records) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (CartridgeRecord record : records) {
@@ -180,14 +199,14 @@ public record CartridgeRecord(
         return all.toByteArray();
     }
 
-    /** Leaves out those that it does not understand. */
+    /** Decodes the result of {@link #encodeAll}, and skips records that cannot be parsed. */
     public static List<CartridgeRecord> decodeAll(byte[] bytes) {
         List<CartridgeRecord> records = new ArrayList<>();
         for (String one : new String(bytes, UTF_8).split("(?<=\n)\n", -1)) {
             try {
                 records.add(decode(one.getBytes(UTF_8)));
             } catch (IllegalArgumentException e) {
-                // also what is behind the last
+                // The empty text after the last record also ends up here.
             }
         }
         return records;
@@ -220,7 +239,11 @@ public record CartridgeRecord(
                 .encode();
     }
 
-    /** @throws IllegalArgumentException if it is damaged */
+    /**
+     * Decodes one record.
+     *
+     * @throws IllegalArgumentException if the record is damaged
+     */
     static CartridgeRecord decode(byte[] bytes) {
         Fields fields = Fields.decode(bytes);
         Label label = new Label(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.tape.cartridge.Label;
 
-/** The records of all cartridges of a store, read once. All threads. */
+/** The records of all cartridges of a store. Each record is read once and then cached. Thread-safe. */
 public final class CartridgeRecords {
     private static final String PREFIX = "tape/cartridges/";
     private static final String RETIRED = "tape/retired/";
@@ -30,7 +30,7 @@ public final class CartridgeRecords {
         this.storage = storage;
     }
 
-    /** Null if it has none, or that is damaged. */
+    /** Returns the record of a cartridge, or null if the record is missing or damaged. */
     public @Nullable CartridgeRecord get(String barcode) throws IOException {
         CartridgeRecord record = known.get(barcode);
         return record != null ? record : load(barcode);
@@ -53,9 +53,9 @@ public final class CartridgeRecords {
         }
     }
 
-    /** By barcode. */
+    /** Returns all readable records, sorted by barcode. */
     public List<CartridgeRecord> all() throws IOException {
-        // another thread may forget them meanwhile
+        // Without the lock, another thread could clear the cache meanwhile.
         changing.lock();
         try {
             if (!complete) {
@@ -63,7 +63,7 @@ public final class CartridgeRecords {
                 for (String barcode : barcodes) {
                     load(barcode);
                 }
-                // an empty listing may be that of a store that is not mounted
+                // An empty listing is not final, because the store may just not be mounted.
                 complete = !barcodes.isEmpty();
             }
             return List.copyOf(known.values());
@@ -72,24 +72,28 @@ public final class CartridgeRecords {
         }
     }
 
-    /** Lists them anew, and reads no record. */
+    /** Lists the barcodes in the storage, bypassing the cache. Reads no record. */
     public List<String> barcodes() throws IOException {
         List<String> barcodes = new ArrayList<>();
         storage.forEach(PREFIX, object -> barcodes.add(object.name().substring(PREFIX.length())));
         return barcodes;
     }
 
-    /** Whether no record was read or written so far. Asks no storage. */
+    /** Returns whether no record has been read or written so far. Does not access the storage. */
     public boolean knowsNone() {
         return known.isEmpty();
     }
 
-    /** Barcodes whose records were found damaged. Reading the whole cartridge makes its record anew. */
+    /** Returns the barcodes whose records were found to be damaged. Reading the whole cartridge rebuilds its record. */
     public Set<String> damaged() {
         return new TreeSet<>(damaged);
     }
 
-    /** @throws IOException also for the first record of a cartridge that was retired */
+    /**
+     * Stores a record.
+     *
+     * @throws IOException also if the cartridge has no record yet and its label was retired
+     */
     public void put(CartridgeRecord record) throws IOException {
         changing.lock();
         try {
@@ -105,7 +109,10 @@ public final class CartridgeRecords {
         }
     }
 
-    /** Changes the record of a label, if there is one. */
+    /**
+     * Changes the record of the cartridge with this label. Does nothing if there is no record, or it is for another
+     * labelling.
+     */
     public void change(Label label, UnaryOperator<CartridgeRecord> change) throws IOException {
         changing.lock();
         try {
@@ -118,7 +125,10 @@ public final class CartridgeRecords {
         }
     }
 
-    /** Removes the record of a cartridge that has nothing needed, and keeps its label from getting another. */
+    /**
+     * Removes the record of a cartridge that holds nothing that is still needed, and prevents its label from ever
+     * getting a record again.
+     */
     public void retire(Label label) throws IOException {
         changing.lock();
         try {
@@ -138,7 +148,7 @@ public final class CartridgeRecords {
         return storage.info(retired(barcode, labelling)) != null;
     }
 
-    /** Whether a cartridge with this barcode was, under any label. */
+    /** Returns whether a cartridge with this barcode was ever retired, under any label. */
     public boolean wasRetired(String barcode) throws IOException {
         List<ObjectStorage.Info> labels = new ArrayList<>();
         storage.forEach(RETIRED + barcode + "/", labels::add);

@@ -13,9 +13,9 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * What prune has found that nothing needs: the offsets of members for each archive, and a sum for each cartridge. A
- * note holds only in the history that it was made in, since a volume that goes back needs old copies again. Without a
- * sound note, all is needed. All threads.
+ * Prune's notes about the copies that are no longer needed: the offsets of such members in each tar file, and the total
+ * of needed bytes on each cartridge. A note is valid only in the history in which it was made, because a volume that
+ * goes back in time needs old copies again. Without a valid note, everything counts as needed. Thread-safe.
  */
 public final class DeadCopies {
     private static final String PREFIX = "tape/dead/";
@@ -23,15 +23,19 @@ public final class DeadCopies {
     private final ObjectStorage storage;
     private final String history;
 
-    /** @param history as {@code ArchiveStore.history} gives it */
+    /** @param history the store's current history, as returned by {@code ArchiveStore.history} */
     public DeadCopies(ObjectStorage storage, String history) {
         this.storage = storage;
         this.history = history;
     }
 
-    /** @param archive as {@link Address#archive} */
-    public Set<Long> of(String archive) throws IOException {
-        Fields note = read(PREFIX + archive);
+    /**
+     * Returns the offsets of the members of a tar file that are no longer needed.
+     *
+     * @param tarFile the name of the tar file, as returned by {@link Address#archive}
+     */
+    public Set<Long> of(String tarFile) throws IOException {
+        Fields note = read(PREFIX + tarFile);
         return note == null
                 ? Set.of()
                 : Arrays.stream(note.text("offsets").split(" ", -1))
@@ -39,21 +43,25 @@ public final class DeadCopies {
                         .collect(Collectors.toSet());
     }
 
-    public void put(String archive, Set<Long> offsets) throws IOException {
+    public void put(String tarFile, Set<Long> offsets) throws IOException {
         if (offsets.isEmpty()) {
-            storage.delete(List.of(PREFIX + archive));
+            storage.delete(List.of(PREFIX + tarFile));
         } else {
             String text = offsets.stream().sorted().map(String::valueOf).collect(Collectors.joining(" "));
-            write(PREFIX + archive, new Fields().with("offsets", text));
+            write(PREFIX + tarFile, new Fields().with("offsets", text));
         }
     }
 
-    /** @param then the record before the archives were listed */
+    /**
+     * Stores how many bytes of a cartridge are still needed.
+     *
+     * @param then the cartridge record as it was before prune listed the tar files
+     */
     public void putSum(CartridgeRecord then, long neededBytes) throws IOException {
         write(sumOf(then.label()), new Fields().with("bytes", then.bytes()).with("needed_bytes", neededBytes));
     }
 
-    /** As of the last prune, with all that was written since. */
+    /** Returns the bytes of a cartridge that were needed at the last prune, plus all bytes written since. */
     public long neededBytes(CartridgeRecord cartridge) throws IOException {
         Fields sum = read(sumOf(cartridge.label()));
         return sum == null
@@ -62,15 +70,18 @@ public final class DeadCopies {
                         sum.number("needed_bytes") + cartridge.bytes() - sum.number("bytes"), 0, cartridge.bytes());
     }
 
-    /** The label is tape file 0, and has no members. */
+    /**
+     * Returns the object name for the total of a cartridge. It uses the name of tape file 0, which is the label and has
+     * no members.
+     */
     private static String sumOf(Label label) {
         return PREFIX + Address.of(label, label.place(), 0).archive();
     }
 
-    /** With the sum of its cartridge. */
-    static void remove(ObjectStorage storage, Address archive) throws IOException {
-        Address label = new Address(archive.barcode(), archive.labelling(), 0, 0);
-        storage.delete(List.of(PREFIX + archive.archive(), PREFIX + label.archive()));
+    /** Deletes the note about a tar file, and the total of its cartridge. */
+    static void remove(ObjectStorage storage, Address tarFile) throws IOException {
+        Address label = new Address(tarFile.barcode(), tarFile.labelling(), 0, 0);
+        storage.delete(List.of(PREFIX + tarFile.archive(), PREFIX + label.archive()));
     }
 
     private void write(String name, Fields note) throws IOException {

@@ -21,8 +21,9 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.TarFile;
 
 /**
- * Where the members are that have an origin: later pieces, and copies that repack has made. There is a list for each
- * archive with such origins. Lists only grow; an address on a cartridge that was labelled anew is void. All threads.
+ * Finds the members that refer to an origin (the address where a copy's first piece was first written): later pieces,
+ * and the copies that repack has made. Each tar file that holds such origins has one list. Lists only grow; an address
+ * on a relabelled cartridge is invalid. Thread-safe.
  */
 final class PieceLists {
     private static final String PREFIX = "tape/pieces/";
@@ -32,33 +33,37 @@ final class PieceLists {
     private final ReentrantLock lock = new ReentrantLock();
     private final Recent<String, Map<Key, List<Address>>> recent = new Recent<>(CACHED);
 
-    /** Of most archives there is none; so many are remembered. */
+    /** The tar files that are known to have no list. Most have none, so this cache is large. */
     private final Recent<String, Boolean> none = new Recent<>(50_000);
 
-    /** @param offset of the origin */
+    /**
+     * Identifies one piece of one copy within a list.
+     *
+     * @param offset the offset of the copy's origin in its tar file
+     */
     private record Key(long offset, int piece) {}
 
     PieceLists(ObjectStorage storage) {
         this.storage = storage;
     }
 
-    /** All addresses that a piece has had, the latest last. */
+    /** Returns all addresses that a piece has had, from oldest to newest. */
     List<Address> of(Address origin, int piece) throws IOException {
         List<Address> all = new ArrayList<>(piece == 0 ? List.of(origin) : List.of());
         all.addAll(list(origin.archive()).getOrDefault(new Key(origin.offset(), piece), List.of()));
         return all;
     }
 
-    private Map<Key, List<Address>> list(String archive) throws IOException {
+    private Map<Key, List<Address>> list(String tarFile) throws IOException {
         lock.lock();
         try {
-            Map<Key, List<Address>> list = none.get(archive) == null ? recent.get(archive) : Map.of();
+            Map<Key, List<Address>> list = none.get(tarFile) == null ? recent.get(tarFile) : Map.of();
             if (list == null) {
-                list = parse(lines(archive));
+                list = parse(lines(tarFile));
                 if (list.isEmpty()) {
-                    none.put(archive, true);
+                    none.put(tarFile, true);
                 } else {
-                    recent.put(archive, list);
+                    recent.put(tarFile, list);
                 }
             }
             return list;
@@ -67,15 +72,15 @@ final class PieceLists {
         }
     }
 
-    private List<String> lines(String archive) throws IOException {
+    private List<String> lines(String tarFile) throws IOException {
         try {
-            return new String(storage.get(PREFIX + archive), US_ASCII).lines().toList();
+            return new String(storage.get(PREFIX + tarFile), US_ASCII).lines().toList();
         } catch (NoSuchFileException e) {
             return List.of();
         }
     }
 
-    /** A damaged line is left out, or names a member that is not that piece. */
+    /** Parses a list. A damaged line is either skipped or yields the address of a wrong member. */
     private static Map<Key, List<Address>> parse(List<String> lines) {
         Map<Key, List<Address>> list = new HashMap<>();
         Pattern form = Pattern.compile("(\\d{1,18}) (\\d{1,9}) (\\S+)");
@@ -90,15 +95,15 @@ final class PieceLists {
         return list;
     }
 
-    /** Can be repeated. */
-    void add(Label label, TarFile archive) throws IOException {
+    /** Adds each member of a tar file that has an origin to the list for that origin. Safe to repeat. */
+    void add(Label label, TarFile tarFile) throws IOException {
         Map<String, List<String>> more = new TreeMap<>();
-        for (Member member : archive.members()) {
+        for (Member member : tarFile.members()) {
             Address origin = member.origin();
             if (origin != null && !member.isVoid()) {
                 more.computeIfAbsent(origin.archive(), _ -> new ArrayList<>())
                         .add(origin.offset() + " " + member.piece() + " "
-                                + Address.of(label, archive.place(), member.offset()));
+                                + Address.of(label, tarFile.place(), member.offset()));
             }
         }
         lock.lock();
@@ -115,12 +120,17 @@ final class PieceLists {
         }
     }
 
-    /** Removes the addresses in an archive that is given up from the list of an archive with origins. */
-    void remove(String origins, String archive) throws IOException {
+    /**
+     * Removes all addresses in a discarded tar file from one list.
+     *
+     * @param origins the name of the tar file that the list belongs to
+     * @param tarFile the name of the discarded tar file
+     */
+    void remove(String origins, String tarFile) throws IOException {
         lock.lock();
         try {
             List<String> lines = new ArrayList<>(lines(origins));
-            if (lines.removeIf(line -> line.contains(" " + archive + "@"))) {
+            if (lines.removeIf(line -> line.contains(" " + tarFile + "@"))) {
                 forget();
                 if (lines.isEmpty()) {
                     storage.delete(List.of(PREFIX + origins));

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The values that were used last. All threads. */
+/** A cache that keeps the most recently used values. Thread-safe. */
 final class Recent<K, V> {
     private final int limit;
 

@@ -24,14 +24,14 @@ import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.TarLocation;
 
 /**
- * The control data of one tape store. Only the process that has the drives changes it; others call {@link #forget} to
- * see that. All threads.
+ * The control data of one tape store. Only the process that has the drives changes it; other processes call
+ * {@link #forget} to see the changes. Thread-safe.
  */
 public final class TapeData {
-    /** Of the indexes of archives, and so of what the records of files name. */
+    /** The name prefix of the indexes of tar files. The records of files name their copies with this prefix too. */
     public static final String ARCHIVES = "tape/archives/";
 
-    /** Each takes up to some 15 MB. */
+    /** The number of indexes that are cached. Each takes up to about 15 MB. */
     private static final int CACHED_INDEXES = 6;
 
     private final ObjectStorage storage;
@@ -40,7 +40,10 @@ public final class TapeData {
     private final PieceLists lists;
     private final Recent<String, TarFile> indexes = new Recent<>(CACHED_INDEXES);
 
-    /** A large file is opened again for each slice that is staged, and has a piece in many indexes. */
+    /**
+     * Caches the pieces of large files. Such a file is opened again for each slice that is staged, and its pieces are
+     * spread over many indexes.
+     */
     private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
 
     /** Tape files of unseen cartridges in which this process has found no index. */
@@ -61,12 +64,12 @@ public final class TapeData {
         return storage.location();
     }
 
-    /** As labels name the store. */
+    /** Returns the store's id in the form that cartridge labels use. */
     public String store() {
         return HexFormat.of().toHexDigits(storeId);
     }
 
-    /** Read anew. */
+    /** Reads the settings from the storage; they are not cached. */
     public TapeSettings settings() throws IOException {
         return TapeSettings.read(storage);
     }
@@ -75,13 +78,19 @@ public final class TapeData {
         return cartridges;
     }
 
-    /** Records an archive that is safe on a cartridge of the store. Can be repeated, and is if it was cut short. */
+    /**
+     * Records a tar file that is safely on a cartridge of the store. Safe to repeat, and it is repeated after an
+     * interruption.
+     */
     public void record(Label label, TarFile archive) throws IOException {
         recordIndex(label, archive);
         cartridges.change(label, record -> record.appended(archive));
     }
 
-    /** As {@link #record}, and leaves the record of the cartridge alone: the archives before it may be unknown. */
+    /**
+     * Stores the index of a tar file like {@link #record}, but does not change the cartridge record, because the
+     * earlier tar files may be unknown.
+     */
     public void recordIndex(Label label, TarFile archive) throws IOException {
         String name = Address.of(label, archive.place(), 0).archive();
         storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
@@ -89,17 +98,18 @@ public final class TapeData {
         lists.add(label, archive);
     }
 
-    /** The tape file at an address was read, and has no index. */
+    /** Remembers that the tape file at an address was read and has no index. */
     public void noteWithoutIndex(Address archive) {
         withoutIndex.add(archive.archive());
     }
 
     /**
-     * After a rebuild: the next tape file to read for the first piece of a copy whose index the store lacks. Returns
-     * null if it has all, or no unseen cartridge is known to have that piece.
+     * Returns the next tape file to read after a rebuild, in the search for the first piece of a copy whose index the
+     * store lacks. Returns null if the store has the indexes of all pieces, or if no unseen cartridge is known to hold
+     * that piece.
      */
     public @Nullable Address unreadArchive(Address origin) throws IOException {
-        // Another process may have read some.
+        // Another process may have read more indexes meanwhile.
         lists.forget();
         TapePiece before = null;
         int number = 0;
@@ -145,12 +155,12 @@ public final class TapeData {
         return storage.info(ARCHIVES + address.archive()) != null;
     }
 
-    /** Adds to the lists of pieces what they lack of a recorded archive. */
+    /** Adds the members of an already recorded tar file to the lists of pieces, where they are missing. */
     public void recordPieces(Label label, TarFile archive) throws IOException {
         lists.add(label, archive);
     }
 
-    /** The number of the last tape file that the record or an index names. */
+    /** Returns the highest tape file number that the cartridge record or a stored index names. */
     public int lastArchive(CartridgeRecord cartridge) throws IOException {
         return indexed(cartridge.barcode()).stream()
                 .filter(index -> index.labelling() == cartridge.label().labelling())
@@ -159,8 +169,9 @@ public final class TapeData {
     }
 
     /**
-     * Returns the last archive of a cartridge up to which the store has all indexes. That is before the last one of its
-     * record if the warm place went back under an agent, which then wrote the record once more.
+     * Returns the last tar file of a cartridge up to which the store has all indexes. This is earlier than the last tar
+     * file in the cartridge record if the warm place went back in time under a running agent, which then wrote the
+     * record again.
      */
     public TarLocation lastIndexed(CartridgeRecord record) throws IOException {
         Label label = record.label();
@@ -185,7 +196,7 @@ public final class TapeData {
         return all;
     }
 
-    /** Removes what it has of the labellings of a cartridge that were replaced or retired. Can be repeated. */
+    /** Removes the control data that belongs to the replaced or retired labellings of a cartridge. Safe to repeat. */
     public void removeFormerArchives(String barcode) throws IOException {
         CartridgeRecord now = cartridges.get(barcode);
         for (Address index : indexed(barcode)) {
@@ -212,7 +223,7 @@ public final class TapeData {
         storage.delete(List.of(ARCHIVES + index.archive()));
     }
 
-    /** When the first archive of a cartridge was recorded, as a Unix time; 0 if that is not known. */
+    /** Returns the Unix time at which the first tar file of a cartridge was recorded, or 0 if that is not known. */
     long firstWrittenSeconds(Label label) throws IOException {
         ObjectStorage.Info index = storage.info(ARCHIVES + address(label, 1).archive());
         return index == null ? 0 : index.modifiedSeconds();
@@ -222,12 +233,12 @@ public final class TapeData {
         return new Address(label.barcode(), label.labelling(), fileNumber, 0);
     }
 
-    /** Null if its index is missing or damaged. */
+    /** Returns a tar file of a cartridge, or null if its index is missing or damaged. */
     public @Nullable TarFile archive(Label label, int fileNumber) throws IOException {
         return archive(address(label, fileNumber));
     }
 
-    /** The archive with an address; null if its index is missing or damaged. */
+    /** Returns the tar file that contains an address, or null if its index is missing or damaged. */
     public @Nullable TarFile archive(Address address) throws IOException {
         TarFile archive = indexes.get(address.archive());
         if (archive == null) {
@@ -242,13 +253,18 @@ public final class TapeData {
         return archive;
     }
 
-    /** The cartridge with an address; null if it is unknown, or was labelled anew. */
+    /**
+     * Returns the record of the cartridge that an address is on, or null if the cartridge is unknown or was relabelled.
+     */
     public @Nullable CartridgeRecord cartridgeOf(Address address) throws IOException {
         CartridgeRecord record = cartridges.get(address.barcode());
         return record != null && record.label().labelling() == address.labelling() ? record : null;
     }
 
-    /** Where a piece can be read, the best address first: the latest one, unless that is suspect. Reads no index. */
+    /**
+     * Returns the addresses where a piece can be read, best first: newer before older, and suspect cartridges last.
+     * Reads no index.
+     */
     public List<Address> locate(Address origin, int piece) throws IOException {
         List<Address> sound = new ArrayList<>();
         List<Address> suspect = new ArrayList<>();
@@ -262,7 +278,7 @@ public final class TapeData {
         return sound;
     }
 
-    /** The worst state of the cartridges from which the pieces of a copy would be read. Reads no index. */
+    /** Returns the worst state among the cartridges from which the pieces of a copy would be read. Reads no index. */
     public CartridgeRecord.State stateOf(Address origin) throws IOException {
         CartridgeRecord.State worst = CartridgeRecord.State.OPEN;
         for (int piece = 0; !lists.of(origin, piece).isEmpty(); piece++) {
@@ -278,7 +294,7 @@ public final class TapeData {
     private CartridgeRecord.State stateAt(Address address) throws IOException {
         CartridgeRecord cartridge = cartridgeOf(address);
         if (cartridge != null) {
-            // An index that came after a rebuild shows that its archive was read whole.
+            // An index that was stored after a rebuild proves that its whole tar file was read.
             boolean read =
                     cartridge.state() == CartridgeRecord.State.UNSEEN && cartridge.isTrusted() && hasIndex(address);
             return read ? CartridgeRecord.State.FULL : cartridge.state();
@@ -288,7 +304,7 @@ public final class TapeData {
                 : CartridgeRecord.State.LOST;
     }
 
-    /** All pieces of a copy, in order; empty if one of them is on no cartridge that the store has. */
+    /** Returns all pieces of a copy in order, or an empty list if one of them is on none of the store's cartridges. */
     public List<TapePiece> pieces(Address origin) throws IOException {
         List<TapePiece> known = large.get(origin);
         if (known != null && isCurrent(origin, known)) {
@@ -327,7 +343,7 @@ public final class TapeData {
         return null;
     }
 
-    /** Null unless the index has that piece of that copy at an address. */
+    /** Returns the piece at an address, or null unless the index shows the given piece of the given copy there. */
     public @Nullable TapePiece pieceAt(Address address, Address origin, int number) throws IOException {
         TarFile archive = archive(address);
         Member member = archive == null ? null : memberAt(archive, address.offset());
@@ -355,7 +371,7 @@ public final class TapeData {
         return null;
     }
 
-    /** Another process may have changed it. */
+    /** Clears all caches, because another process may have changed the control data. */
     public void forget() {
         cartridges.forget();
         lists.forget();

@@ -14,14 +14,14 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 
 /**
- * Where the drives of a store are, and how it writes.
+ * Where the drives of a tape store are, and how the store writes.
  *
  * @param host the name of the host that has the drives
- * @param library as {@code Library.find} gives it
- * @param limits writing begins when files of their {@code batchBytes} wait
- * @param waitSeconds or when one has waited so long
- * @param blockBytes for new labels
- * @param drained serial numbers of drives that are not used
+ * @param library the id of the library, as returned by {@code Library.find}
+ * @param limits the sizes for writing; a batch begins when the waiting files add up to {@code batchBytes}
+ * @param waitSeconds a batch also begins when a file has waited this long
+ * @param blockBytes the block size for newly labelled cartridges
+ * @param drained the serial numbers of the drives that must not be used
  */
 public record TapeSettings(
         String host, String library, Limits limits, long waitSeconds, int blockBytes, Set<String> drained)
@@ -34,7 +34,7 @@ public record TapeSettings(
         drained = Collections.unmodifiableSet(new TreeSet<>(drained));
     }
 
-    /** With the defaults. */
+    /** Creates settings with the default sizes and times. */
     public TapeSettings(String host, String library) {
         this(host, library, Limits.DEFAULT, DEFAULT_WAIT_SECONDS, Label.DEFAULT_BLOCK_BYTES, Set.of());
     }
@@ -64,7 +64,11 @@ public record TapeSettings(
         }
     }
 
-    /** @throws IllegalArgumentException if it is damaged */
+    /**
+     * Decodes stored settings.
+     *
+     * @throws IllegalArgumentException if they are damaged
+     */
     public static TapeSettings decode(byte[] object) {
         Fields fields = Fields.decode(object);
         return new TapeSettings(

@@ -19,7 +19,7 @@ import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.library.Library;
 
 /**
- * What a user has said of the settings of a tape store; null for what was left out.
+ * The settings of a tape store that a user gave on the command line. A component is null if the user left it out.
  *
  * @param device a changer or drive of this host
  */
@@ -27,12 +27,15 @@ public record Attachment(
         @Nullable String device,
         @Nullable Long batchBytes,
         @Nullable Long waitSeconds) {
-    /** For a new store. It finds the library. */
+    /** Finds the library, and returns the settings for a new store. */
     public TapeSettings settings(TapeAccess access) throws IOException {
         return applyTo(new TapeSettings(access.hostName().get(), find(access)));
     }
 
-    /** As {@link #settings}, and refuses a library whose drives another host has reserved. */
+    /**
+     * Returns the settings for a new store like {@link #settings}, but fails if another host has reserved the library's
+     * drives.
+     */
     public TapeSettings settings(TapeAccess access, Host host) throws IOException {
         TapeSettings settings = settings(access);
         Library.claim(access.bus().get(), settings.library(), host, false);
@@ -47,10 +50,11 @@ public record Attachment(
     }
 
     /**
-     * Writes the settings anew, and keeps what was not named. A change of only the batches leaves host and library as
-     * they are, and needs no device: an agent may have them open.
+     * Rewrites the settings of a store, and keeps the values that the user did not give. If only the batch size or
+     * waiting time changes, host and library stay as they are and no device is opened, because an agent may have the
+     * devices open.
      *
-     * @return lines for the user
+     * @return the lines to show to the user
      */
     public List<String> attach(ArchiveStore store, TapeAccess access, Host host) throws IOException {
         TapeSettings before = readable(store);
@@ -73,7 +77,7 @@ public record Attachment(
         return lines;
     }
 
-    /** Completes a sentence about a store. */
+    /** Describes the settings as the rest of a sentence that begins with the name of a store. */
     public static String text(TapeSettings settings) {
         return "uses %s on %s, and writes when %s wait or after %s"
                 .formatted(
@@ -83,7 +87,7 @@ public record Attachment(
                         Amounts.longDuration(settings.waitSeconds()));
     }
 
-    /** Null if they are missing or damaged. */
+    /** Returns the settings of a store, or null if they are missing or damaged. */
     private static @Nullable TapeSettings readable(ArchiveStore store) throws IOException {
         try {
             return TapeStores.data(store).settings();

@@ -22,7 +22,10 @@ import org.scoutfs.tape.cartridge.WrongSumException;
 import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Mount;
 
-/** One cartridge of a store, in a drive. It tells damage of the cartridge from failures of the drive. One thread. */
+/**
+ * Reads one cartridge of a store while it is in a drive. Distinguishes damage to the cartridge from failures of the
+ * drive. Not thread-safe.
+ */
 public final class CartridgeReader implements TapeReader {
     private final TapeData data;
     private final Mount mount;
@@ -30,15 +33,15 @@ public final class CartridgeReader implements TapeReader {
     private final boolean marks;
     private @Nullable Cartridge cartridge;
 
-    /** Why nothing on it can be read: it has another label, or none. */
+    /** The reason why nothing can be read, if the cartridge has a different label or none; otherwise null. */
     private @Nullable RefusedException overwritten;
 
-    /** Why its label could not be read, until that is noted. */
+    /** The error from reading the label, kept until it is noted in the cartridge record. */
     private @Nullable IOException labelFailure;
 
     private @Nullable IOException failure;
 
-    /** @param marks whether damage is noted in the store */
+    /** @param marks whether to note damage in the cartridge record */
     public CartridgeReader(TapeData data, Mount mount, Label label, boolean marks) {
         this.data = data;
         this.mount = mount;
@@ -46,34 +49,34 @@ public final class CartridgeReader implements TapeReader {
         this.marks = marks;
     }
 
-    /** A failure of the drive, which says nothing about the cartridge; null if there was none. */
+    /** Returns the failure of the drive, or null if there was none. Such a failure says nothing about the cartridge. */
     public @Nullable IOException failure() {
         return failure;
     }
 
     @Override
-    public void read(long storeId, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
+    public void read(long storeId, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
-        requireHere(storeId, place, piece.address());
+        requireHere(storeId, location, piece.address());
         read(piece, part, to);
     }
 
     @Override
-    public void readIndex(long storeId, CopyLocation place, Address archive) throws IOException {
-        requireHere(storeId, place, archive);
-        readIndex(archive);
+    public void readIndex(long storeId, CopyLocation location, Address tarFile) throws IOException {
+        requireHere(storeId, location, tarFile);
+        readIndex(tarFile);
     }
 
-    private void requireHere(long storeId, CopyLocation place, Address address) throws OnTapeException {
+    private void requireHere(long storeId, CopyLocation location, Address address) throws OnTapeException {
         if (storeId != data.storeId() || address.labelling() != label.labelling()) {
-            throw new OnTapeException(storeId, place, address);
+            throw new OnTapeException(storeId, location, address);
         }
     }
 
     /**
-     * Fills the beginning of a buffer with a verified part of a piece on this cartridge.
+     * Reads one part of a piece on this cartridge into the start of a buffer, and verifies its checksum.
      *
-     * @throws DamagedObjectException if two attempts did not give it, and the drive is not in doubt
+     * @throws DamagedObjectException if two attempts have failed and the drive is not suspected
      */
     public void read(TapePiece piece, Member.Part part, MemorySegment to) throws IOException {
         long from = part.number() * piece.member().partBytes();
@@ -81,7 +84,7 @@ public final class CartridgeReader implements TapeReader {
         read(open -> open.read(piece.archive(), piece.member(), from, end, (_, bytes) -> to.copyFrom(bytes)));
     }
 
-    /** Reads an archive of this cartridge whole, and gives the store its index. */
+    /** Reads a whole tar file of this cartridge, and saves its index in the store. */
     void readIndex(Address address) throws IOException {
         TapeFile[] found = new TapeFile[1];
         try {
@@ -95,11 +98,11 @@ public final class CartridgeReader implements TapeReader {
         } catch (DamagedObjectException e) {
             found[0] = null;
         }
-        TarFile archive = found[0] == null ? null : found[0].archive();
-        if (archive == null) {
+        TarFile tarFile = found[0] == null ? null : found[0].archive();
+        if (tarFile == null) {
             data.noteWithoutIndex(address);
         } else {
-            data.recordIndex(label, archive);
+            data.recordIndex(label, tarFile);
         }
     }
 
@@ -158,7 +161,7 @@ public final class CartridgeReader implements TapeReader {
                     overwritten = refused;
                     throw e;
                 }
-                // headers and sums show whether it is the one
+                // The label is unreadable. Headers and checksums will show whether this is the right cartridge.
                 labelFailure = e;
                 cartridge = Cartridge.assume(mount.drive(), label);
             }
@@ -166,7 +169,10 @@ public final class CartridgeReader implements TapeReader {
         return cartridge;
     }
 
-    /** A drive that reads what follows the label is not dirty. */
+    /**
+     * Notes an unreadable label as damage to the cartridge. A drive that could read the data after the label is not
+     * dirty.
+     */
     private void markLabel() throws IOException {
         IOException why = labelFailure;
         labelFailure = null;
@@ -182,7 +188,10 @@ public final class CartridgeReader implements TapeReader {
         }
     }
 
-    /** After a read error. Throws unless the cartridge is to blame, so that the caller tries another drive. */
+    /**
+     * Returns after a read error only if the cartridge is to blame. Otherwise throws, so that the caller tries another
+     * drive.
+     */
     static void requireSettled(Mount mount, String why) throws DoubtedDriveException {
         if (!mount.confirmsDamage()) {
             throw new DoubtedDriveException(mount, why);
@@ -193,7 +202,7 @@ public final class CartridgeReader implements TapeReader {
         return failure instanceof TapeException tape && tape.kind() == TapeException.Kind.MEDIUM_ERROR;
     }
 
-    /** Whether a failure is that of the cartridge, or of a drive that is dirty. */
+    /** Returns whether a failure points to a damaged cartridge. A dirty drive can cause the same failures. */
     public static boolean isDamage(IOException failure) {
         return failure instanceof TapeException tape
                 ? switch (tape.kind()) {

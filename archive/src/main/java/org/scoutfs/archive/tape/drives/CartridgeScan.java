@@ -19,10 +19,11 @@ import org.scoutfs.tape.device.TapeException;
 import org.scoutfs.tape.library.Mount;
 
 /**
- * Reads tape files, records the archives that the store lacks, and makes the cartridge suspect at damage. One thread.
+ * Reads the tape files of a cartridge, records the tar files that the store lacks, and makes the cartridge suspect if
+ * it finds damage. Not thread-safe.
  */
 public final class CartridgeScan {
-    /** In a row, of the drive. */
+    /** The number of consecutive drive failures after which the scan fails. */
     private static final int MAX_FAILURES = 4;
 
     private final Consumer<String> progress;
@@ -31,7 +32,7 @@ public final class CartridgeScan {
     private final Label label;
     private final Consumer<String> report;
 
-    /** Tape files that are as the store has them. */
+    /** The numbers of the tape files that were read without damage and match what the store has recorded. */
     private final BitSet sound = new BitSet();
 
     private TarLocation last;
@@ -40,7 +41,7 @@ public final class CartridgeScan {
     private int recorded;
     private int problems;
 
-    /** Leaves {@link Cartridge#scan}; with a cause if the warm place has failed. */
+    /** Thrown to break out of {@link Cartridge#scan}. It has a cause if the warm place has failed. */
     private static final class Break extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -50,8 +51,8 @@ public final class CartridgeScan {
     }
 
     /**
-     * @param after it begins behind this archive
-     * @param report gets a line for each damage
+     * @param after the scan begins after this tar file
+     * @param report receives one line for each damage that is found
      */
     public CartridgeScan(CartridgeTurns turns, TarLocation after, Consumer<String> report, Consumer<String> progress) {
         this.report = report;
@@ -63,7 +64,11 @@ public final class CartridgeScan {
         this.next = after.fileNumber() + 1;
     }
 
-    /** @throws IOException if the drive or the warm place fails, which says nothing about the cartridge */
+    /**
+     * Scans to the end of the cartridge.
+     *
+     * @throws IOException if the drive or the warm place fails, which says nothing about the cartridge
+     */
     public void run() throws IOException {
         for (int failures = 0; ; turns.close()) {
             if (turns.isStopped()) {
@@ -104,7 +109,7 @@ public final class CartridgeScan {
     private CartridgeRecord record() throws IOException {
         CartridgeRecord record = data.cartridges().get(label.barcode());
         if (record == null || !record.label().equals(label)) {
-            throw new IOException("the cartridge " + label.barcode() + " was labelled anew or retired meanwhile");
+            throw new IOException("the cartridge " + label.barcode() + " was relabelled or retired while it was read");
         }
         return record;
     }
@@ -131,7 +136,7 @@ public final class CartridgeScan {
                     new DoubtedDriveException(mount, "tape file " + file.number() + ": " + file.problem()));
         }
         try {
-            // After a failure of the drive, damaged files come again.
+            // After a drive failure, the scan meets damaged tape files a second time.
             if (file.number() >= next) {
                 judge(file);
                 next = file.number() + 1;
@@ -139,11 +144,11 @@ public final class CartridgeScan {
         } catch (IOException e) {
             throw new Break(e);
         }
-        TarFile archive = file.archive();
-        if (archive != null && sound.get(file.number())) {
-            last = archive.place();
+        TarFile tarFile = file.archive();
+        if (tarFile != null && sound.get(file.number())) {
+            last = tarFile.place();
         }
-        // It goes on only behind an archive whose header can be found again.
+        // The scan gives up the drive only after a tar file whose header it can find again, because it resumes there.
         if (turns.isStopped() || last.fileNumber() == file.number() && turns.isOver()) {
             throw new Break(null);
         }
@@ -159,7 +164,7 @@ public final class CartridgeScan {
         }
         String problem = file.problem();
         if (found != null && known != null && !isSame(found, known)) {
-            problem = "it has another archive than the store has recorded";
+            problem = "it holds a different tar file than the store has recorded";
         } else if (found != null) {
             boolean misplaced = known != null && problem.isEmpty() && isMisplaced(known.place(), found.place());
             if (known == null || behind || misplaced) {
@@ -183,7 +188,10 @@ public final class CartridgeScan {
         return one.place().id() == other.place().id() && one.members().equals(other.members());
     }
 
-    /** No checksum covers the line with position and length. */
+    /**
+     * Returns whether the stored position or length of a tar file is wrong. No checksum protects the line that holds
+     * them.
+     */
     private static boolean isMisplaced(TarLocation known, TarLocation found) {
         return known.blocks() != found.blocks()
                 || found.position() != TarLocation.UNKNOWN && known.position() != found.position();
@@ -199,7 +207,7 @@ public final class CartridgeScan {
         return sound.get(fileNumber);
     }
 
-    /** The first tape file that it has not met. */
+    /** Returns the number of the first tape file that the scan has not reached. */
     public int end() {
         return next;
     }
@@ -212,7 +220,7 @@ public final class CartridgeScan {
         return bytes;
     }
 
-    /** How many indexes the store lacked. */
+    /** Returns the number of indexes that the store lacked and the scan has recorded. */
     public int recorded() {
         return recorded;
     }

@@ -19,9 +19,15 @@ import org.scoutfs.tape.library.AbsentException;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Mount;
 
-/** Has a cartridge in a drive for long reading, and lets others have the drive in between. One thread. */
+/**
+ * Keeps a cartridge in a drive for a long read, in turns: between two turns, other work can use the drive. Not
+ * thread-safe.
+ */
 public final class CartridgeTurns implements AutoCloseable {
-    /** Two drives settle whether a cartridge is damaged, and a third attempt does if it has no label. */
+    /**
+     * The maximum number of drives that are tried after read errors. Two drives decide whether a cartridge is damaged;
+     * a third attempt is needed if it has no label.
+     */
     private static final int MAX_DRIVES = 3;
 
     private final TapeData data;
@@ -33,7 +39,7 @@ public final class CartridgeTurns implements AutoCloseable {
 
     private record Turn(Mount mount, CartridgeReader reader, long sinceNanos) {}
 
-    /** Loads nothing yet. */
+    /** Does not load the cartridge yet. */
     public CartridgeTurns(TapeData data, Library library, Label label, HostClock clock, BooleanSupplier stop) {
         this.data = data;
         this.library = library;
@@ -54,12 +60,15 @@ public final class CartridgeTurns implements AutoCloseable {
         return label;
     }
 
-    /** Waits for a drive if it has none. */
+    /** Returns the mount of the current turn. If there is none, waits for a drive and begins a turn. */
     public Mount mount() throws IOException {
         return turn().mount;
     }
 
-    /** Waits for a drive if it has none. Damage makes the cartridge suspect. */
+    /**
+     * Returns the reader of the current turn, and waits for a drive if necessary. Damage that the reader finds makes
+     * the cartridge suspect.
+     */
     public CartridgeReader reader() throws IOException {
         return turn().reader;
     }
@@ -72,7 +81,10 @@ public final class CartridgeTurns implements AutoCloseable {
         return begin(library.mount(label.barcode(), stop));
     }
 
-    /** Begins a turn together with another cartridge, whose mount is the caller's. */
+    /**
+     * Begins a turn and mounts a second cartridge at the same time. Returns the second mount, which the caller must
+     * close.
+     */
     public Mount mountBeside(String barcode) throws IOException {
         close();
         requireEnabled();
@@ -96,15 +108,15 @@ public final class CartridgeTurns implements AutoCloseable {
     }
 
     /**
-     * As {@link CartridgeReader#read(TapePiece, Member.Part, MemorySegment)}. After a read error it tries another
-     * drive.
+     * Reads like {@link CartridgeReader#read(TapePiece, Member.Part, MemorySegment)}, and tries another drive after a
+     * read error.
      */
     public void read(TapePiece piece, Member.Part part, MemorySegment to) throws IOException {
         inAnyDrive(reader -> reader.read(piece, part, to));
     }
 
-    void readIndex(Address archive) throws IOException {
-        inAnyDrive(reader -> reader.readIndex(archive));
+    void readIndex(Address tarFile) throws IOException {
+        inAnyDrive(reader -> reader.readIndex(tarFile));
     }
 
     private void inAnyDrive(Reading reading) throws IOException {
@@ -122,9 +134,11 @@ public final class CartridgeTurns implements AutoCloseable {
     }
 
     /**
-     * Reads the label of whichever cartridge has a barcode. After a read error it tries another drive.
+     * Reads the label of the cartridge with this barcode, whichever store it belongs to. Tries another drive after a
+     * read error.
      *
-     * @throws IOException of which {@link CartridgeReader#isDamage} holds if it has no label that can be read
+     * @throws IOException if there is no readable label; {@link CartridgeReader#isDamage} is then true for the
+     *     exception
      */
     public static Label labelOf(Library library, String barcode, BooleanSupplier stop) throws IOException {
         for (int drives = 1; ; drives++) {
@@ -151,7 +165,10 @@ public final class CartridgeTurns implements AutoCloseable {
         return turn;
     }
 
-    /** Whether it has had the drive for long, and others have waited as long. Then {@link #close} lets them in. */
+    /**
+     * Returns whether this turn has lasted the maximum time, and other work has waited as long. The caller should then
+     * call {@link #close} to free the drive.
+     */
     public boolean isOver() {
         return turn != null
                 && clock.nanoTime() - turn.sinceNanos >= CartridgeWriter.TURN_NANOS
@@ -159,10 +176,10 @@ public final class CartridgeTurns implements AutoCloseable {
     }
 
     /**
-     * Reads a member, and compares its sums. Before that it gives way, if its turn is over.
+     * Reads a member and verifies its checksums. If the turn is over, first lets other work use the drive.
      *
-     * @param buffer has room for a part
-     * @throws DamagedObjectException if the cartridge does not have its bytes
+     * @param buffer must have room for one part
+     * @throws DamagedObjectException if the member on the cartridge is damaged
      */
     public void check(TapePiece piece, MemorySegment buffer) throws IOException {
         if (stop.getAsBoolean()) {
@@ -176,7 +193,7 @@ public final class CartridgeTurns implements AutoCloseable {
         }
     }
 
-    /** Ends the turn. The next use begins another. */
+    /** Ends the turn and frees the drive. The next use begins a new turn. */
     @Override
     public void close() {
         Turn ended = turn;

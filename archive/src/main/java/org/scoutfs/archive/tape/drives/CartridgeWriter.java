@@ -35,12 +35,12 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Mount;
 
 /**
- * Appends to the cartridges of a store, one after the other, and records what the drive confirms. Each takes a
- * cartridge of its own, and two take turns at one only if no other has room. After an exception it is closed, and what
- * it has not reported is added to a new one. One thread.
+ * Appends files to the cartridges of a store, filling one after the other, and records what the drive confirms. Each
+ * writer takes its own cartridge; two writers share one only if no other has room. After an exception, the caller
+ * closes the writer and adds the files that were not reported as confirmed to a new one. Not thread-safe.
  */
 public final class CartridgeWriter implements AutoCloseable {
-    /** It gives the drive up when it has had it so long, and others have waited so long. */
+    /** The writer gives up its drive once it has had the drive for this time and other work has waited as long. */
     static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ArchiveStore store;
@@ -55,18 +55,18 @@ public final class CartridgeWriter implements AutoCloseable {
     private @Nullable Loaded loaded;
     private boolean sharesCartridges = true;
 
-    /** The cartridge that it has taken from the other writers; else empty. */
+    /** The barcode of the cartridge that this writer has claimed, so that other writers avoid it; empty if none. */
     private String taken = "";
 
-    /** Gets each archive when it is safe on tape and recorded in the store, in order. */
+    /** Receives each tar file, in order, once it is safely on tape and recorded in the store. */
     @FunctionalInterface
     public interface Listener {
-        void confirmed(Label label, TarFile archive) throws IOException;
+        void confirmed(Label label, TarFile tarFile) throws IOException;
     }
 
     private record Loaded(Mount mount, Label label, Appender appender, long sinceNanos) {}
 
-    /** @param stop ends a wait for a drive */
+    /** @param stop cancels the wait for a drive when it returns true */
     public CartridgeWriter(
             ArchiveStore store, Libraries libraries, Host host, BooleanSupplier stop, Listener listener) {
         this.store = store;
@@ -79,10 +79,11 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     /**
-     * For repack, before the first use.
+     * Sets this writer up for repack. Call it before the first use.
      *
-     * @param barcodes it writes only on these
-     * @param beside gets its drive together with each of them, so that two such writers cannot deadlock
+     * @param barcodes selects the only cartridges that may be written
+     * @param beside the source cartridge. It gets its drive together with each destination, so that two such writers
+     *     cannot deadlock
      */
     public CartridgeWriter copyingTo(Predicate<String> barcodes, @Nullable CartridgeTurns beside) {
         destinations = barcodes;
@@ -90,7 +91,10 @@ public final class CartridgeWriter implements AutoCloseable {
         return this;
     }
 
-    /** Before the first use, for a further writer. It would gain nothing by waiting for the cartridge of another. */
+    /**
+     * Makes this writer fail instead of sharing a cartridge, because an additional writer gains nothing by waiting for
+     * another's. Call it before the first use.
+     */
     public CartridgeWriter withOwnCartridges() {
         sharesCartridges = false;
         return this;
@@ -100,7 +104,7 @@ public final class CartridgeWriter implements AutoCloseable {
         return writers;
     }
 
-    /** Whether a further writer would find a cartridge. */
+    /** Returns whether an additional writer would find an open cartridge that no other writer uses. */
     public static boolean hasSpareCartridge(ArchiveStore store, Libraries libraries) throws IOException {
         Set<String> present = libraries.of(store).barcodes();
         return TapeStores.data(store).cartridges().all().stream()
@@ -109,7 +113,12 @@ public final class CartridgeWriter implements AutoCloseable {
                         && !libraries.writers(store).isTaken(record.barcode()));
     }
 
-    /** @return false if the source has failed; the transfer says why, and other files can follow */
+    /**
+     * Writes a file, and continues on further cartridges as needed.
+     *
+     * @return false if the source file could not be read; the transfer has the reason, and more files can still be
+     *     added
+     */
     public boolean add(Transfer transfer) throws IOException {
         while (true) {
             Loaded in = load();
@@ -122,7 +131,7 @@ public final class CartridgeWriter implements AutoCloseable {
         }
     }
 
-    /** On return all that was added is on tape, and was reported. */
+    /** Waits until everything that was added is on tape and has been reported to the listener. */
     public void confirm() throws IOException {
         Loaded in = loaded;
         if (in != null) {
@@ -134,22 +143,25 @@ public final class CartridgeWriter implements AutoCloseable {
         }
     }
 
-    /** The cartridge that the next member begins on, unless it turns out full. Loads one if it has none. */
+    /**
+     * Returns the label of the cartridge on which the next member will begin, unless it turns out to be full. Loads a
+     * cartridge if none is loaded.
+     */
     public Label cartridge() throws IOException {
         return load().label;
     }
 
-    /** Whether it has a cartridge with room in a drive. */
+    /** Returns whether this writer has a cartridge with free space in a drive. */
     public boolean isLoaded() {
         return loaded != null && !loaded.appender.isFull();
     }
 
-    /** Whether other work waits for its cartridge. */
+    /** Returns whether other work is waiting for this writer's cartridge. */
     public boolean isWanted() {
         return loaded != null && loaded.mount.isWanted();
     }
 
-    /** Whether other work waits for its drive. */
+    /** Returns whether other work is waiting for this writer's drive. */
     public boolean isInTheWay() {
         return loaded != null && loaded.mount.othersWaitNanos() > 0;
     }
@@ -165,7 +177,10 @@ public final class CartridgeWriter implements AutoCloseable {
                 || source != null && source.isOver();
     }
 
-    /** A cartridge that does not load or is protected is passed over at once. */
+    /**
+     * Loads a cartridge unless one is loaded. Skips, without a retry, any cartridge that does not load or is
+     * write-protected.
+     */
     private Loaded load() throws IOException {
         Map<String, IOException> passed = new LinkedHashMap<>();
         while (loaded == null) {
@@ -196,7 +211,7 @@ public final class CartridgeWriter implements AutoCloseable {
     private void load(Library library, Label label) throws IOException {
         Mount mount = source == null ? library.mount(label.barcode(), stop) : source.mountBeside(label.barcode());
         try {
-            // Repack or another writer may have had it meanwhile.
+            // Repack or another writer may have closed the cartridge meanwhile.
             if (isOpen(label)) {
                 loaded = new Loaded(
                         mount,
@@ -216,7 +231,7 @@ public final class CartridgeWriter implements AutoCloseable {
         taken = "";
     }
 
-    /** The first of those that are open and in the library. */
+    /** Chooses the next cartridge to write: the first in {@link Writers#order} that is open and in the library. */
     private CartridgeRecord choose(Library library, Map<String, IOException> passed) throws IOException {
         List<CartridgeRecord> open = data.cartridges().all().stream()
                 .filter(record -> record.state() == State.OPEN
@@ -238,7 +253,7 @@ public final class CartridgeWriter implements AutoCloseable {
             return here.getFirst();
         }
         if (!here.isEmpty()) {
-            throw new NoCartridgeException("other writers have all cartridges with room");
+            throw new NoCartridgeException("all cartridges with room are in use by other writers");
         }
         if (!passed.isEmpty()) {
             throw passed.values().iterator().next();
@@ -253,7 +268,7 @@ public final class CartridgeWriter implements AutoCloseable {
                 .orElseThrow();
         if (!library.obstacle(wanted).isEmpty()) {
             throw new NoCartridgeException("no cartridge with room can be loaded: " + library.obstacle(wanted)
-                    + ". See to that, or label more with 'scoutfs tape label'");
+                    + ". Correct that, or label more with 'scoutfs tape label'");
         }
         library.want(wanted);
         throw new NoCartridgeException("no cartridge with room is in the library: insert " + wanted);
@@ -272,11 +287,11 @@ public final class CartridgeWriter implements AutoCloseable {
 
     private Appender appendBehindRecord(Cartridge cartridge, Label label) throws IOException {
         Limits limits = libraries.settings(store).limits();
-        return cartridge.append(host, current(label).last(), libraries.hostName(), limits, archive -> {
+        return cartridge.append(host, current(label).last(), libraries.hostName(), limits, tarFile -> {
             try {
-                data.record(label, archive);
+                data.record(label, tarFile);
                 writers.worked(label.barcode());
-                listener.confirmed(label, archive);
+                listener.confirmed(label, tarFile);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -297,8 +312,9 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     /**
-     * A writer was killed before it had recorded its archives, or the warm place has gone back in time: then records of
-     * files may name them. So none is overwritten.
+     * Records the tar files that follow the last recorded one, so that none is overwritten. They exist if a writer was
+     * killed before it recorded them, or if the warm place has gone back in time; in that case the records of files may
+     * name them.
      */
     private void adopt(Mount mount, Cartridge cartridge, Label label) throws IOException {
         cartridge.scan(current(label).last(), file -> {
@@ -327,7 +343,7 @@ public final class CartridgeWriter implements AutoCloseable {
         T run() throws IOException;
     }
 
-    /** Notes what a failure means for drive and cartridge. */
+    /** Runs a step. If it fails, notes what the failure means for the drive and the cartridge. */
     private <T> T attempt(Mount mount, Label label, Step<T> step) throws IOException {
         try {
             return step.run();
@@ -336,7 +352,9 @@ public final class CartridgeWriter implements AutoCloseable {
                 throw doubt;
             }
             throw new IOException(
-                    "the warm place does not take the index: " + Reason.of(Objects.requireNonNull(e.getCause())), e);
+                    "cannot write the index of a tar file to the warm place: "
+                            + Reason.of(Objects.requireNonNull(e.getCause())),
+                    e);
         } catch (TapeException | RefusedException | UnknownFilesException e) {
             mount.failed(e);
             if (isOfCartridge(e)) {
@@ -348,7 +366,10 @@ public final class CartridgeWriter implements AutoCloseable {
         }
     }
 
-    /** The one that fails is still tried, since the drives may be at fault. Returns the advice. */
+    /**
+     * Asks the operator for another open cartridge, and returns advice for the error message. The failing cartridge is
+     * still tried, because the drives may be at fault.
+     */
     private String askForAnother() throws IOException {
         Library library = libraries.of(store);
         CartridgeRecord.barcodes(data.cartridges().all(), State.OPEN).stream()
@@ -371,7 +392,10 @@ public final class CartridgeWriter implements AutoCloseable {
                 || failure instanceof TapeException tape && tape.reaction() == Reaction.CARTRIDGE;
     }
 
-    /** Only what cannot pass closes a cartridge: its end, and contents that nothing can be appended to. */
+    /**
+     * Returns the cartridge record after a failure. Only permanent causes close a cartridge: the end of the tape, and
+     * contents that nothing can be appended to.
+     */
     private static CartridgeRecord after(CartridgeRecord record, IOException failure) {
         CartridgeRecord failed = record.failed(Reason.of(failure));
         return switch (failure) {
@@ -382,7 +406,7 @@ public final class CartridgeWriter implements AutoCloseable {
         };
     }
 
-    /** Confirms nothing. The cartridge stays in its drive. */
+    /** Ends the writing without confirming anything. The cartridge stays in its drive. */
     @Override
     public void close() {
         Loaded in = loaded;

@@ -3,7 +3,7 @@ package org.scoutfs.archive.tape.drives;
 import java.io.IOException;
 import org.scoutfs.tape.library.Mount;
 
-/** A read has failed, and the drive may be to blame. The next mount of the cartridge takes another one. */
+/** A read has failed, and the drive may be to blame. The next mount of the cartridge uses another drive. */
 final class DoubtedDriveException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -21,7 +21,10 @@ public final class DriveWork {
         void run(String barcode) throws IOException;
     }
 
-    /** Begins them in their order, so many at a time. After a failure it begins no more, and throws that. */
+    /**
+     * Runs a step for each barcode, in order, with up to {@code together} steps in parallel. After a failure, starts no
+     * more steps and throws that failure.
+     */
     public static void forEach(Host host, int together, Collection<String> barcodes, Step step) throws IOException {
         Queue<String> left = new ConcurrentLinkedQueue<>(barcodes);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

@@ -36,21 +36,25 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.library.Library;
 
 /**
- * Serves the orders of {@link FetchedCopies}, in the order of the tape. For the holder of the store's lock; one thread.
+ * Copies pieces from tape into the warm place for the orders of {@link FetchedCopies}, sorted by tape position. Only
+ * the holder of the store's lock may use it. Not thread-safe.
  */
 public final class Fetcher {
     private static final long MAX_BYTES = 100L << 30;
 
-    /** A piece counts as at least this, which bounds their number. */
+    /** The minimum size that is counted for a piece. It limits the number of fetched pieces. */
     private static final long MIN_BYTES = 1 << 20;
 
     private static final int MAX_ORDERS = 100_000;
     private static final long KEPT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-    /** So long a copy stays even if others wait for room, and so long a failure holds. Commands poll more often. */
+    /**
+     * How long a fetched copy is kept even if other orders wait for room, and how long a failure stays valid. Commands
+     * poll more often than this.
+     */
     private static final long SAFE_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
-    /** Between two searches for room. */
+    /** The minimum time between two attempts to make room by deleting fetched copies. */
     private static final long ROOM_SECONDS = 60;
 
     private static final long DIRECTORY_MS = 1000;
@@ -77,17 +81,20 @@ public final class Fetcher {
         this.stop = stop;
     }
 
-    /** Between two polls. Those of a bucket are billed. */
+    /** Returns the time between two polls. It is longer for a bucket, where requests cost money. */
     public long pauseMs() {
         return storage.directory() == null ? BUCKET_MS : DIRECTORY_MS;
     }
 
-    /** Removes what is old. The first call also removes all failures: their causes may be gone. */
+    /**
+     * Deletes expired results and pieces. The first call also deletes all results that are failures, because their
+     * causes may be gone.
+     */
     public void sweep() throws IOException {
         sweep(KEPT_SECONDS);
     }
 
-    /** Returns when each order has its result, or waits for room. */
+    /** Serves the current orders. Returns when each of them has its result or is waiting for room. */
     public void poll() throws IOException {
         long now = clock.wallTime().seconds();
         Map<Address, Long> orders = new TreeMap<>();
@@ -124,7 +131,7 @@ public final class Fetcher {
             }
             return true;
         });
-        // results first: they promise the pieces
+        // Results are deleted first, because a result promises that its pieces exist.
         storage.delete(old);
         old.forEach(name -> refused.remove(FetchedCopies.originOf(name.substring(RESULTS.length()))));
         old.clear();
@@ -144,7 +151,10 @@ public final class Fetcher {
         sweptSeconds = now;
     }
 
-    /** The catalog needs room in the same place. */
+    /**
+     * Returns how many bytes the fetched copies may take. In a directory this is at most half of the available space,
+     * because the catalog needs room there too.
+     */
     private long limitBytes(long usedBytes) throws IOException {
         Path directory = storage.directory();
         return directory == null
@@ -152,7 +162,11 @@ public final class Fetcher {
                 : Math.min(MAX_BYTES, (usedBytes + Files.getFileStore(directory).getUsableSpace()) / 2);
     }
 
-    /** @param orders with their ages in seconds */
+    /**
+     * Returns the pieces to read now, sorted by address, and answers the orders that need no read or cannot be served.
+     *
+     * @param orders the origin of each ordered copy, with the age of the order in seconds
+     */
     private List<Wanted> plan(Map<Address, Long> orders) throws IOException {
         Library library = libraries.of(store);
         List<Wanted> plan = new ArrayList<>();
@@ -183,7 +197,7 @@ public final class Fetcher {
                 sweep(SAFE_SECONDS);
             }
             if (pieces.isEmpty()) {
-                end(origin, "the store lacks its index: see 'scoutfs tape verify'");
+                end(origin, "the store lacks the index of the tar file that holds it: see 'scoutfs tape verify'");
             } else if (missing.isEmpty()) {
                 end(origin, "");
             } else if (bytes(missing) > roomBytes && bytes(pieces) > limitBytes) {
@@ -206,8 +220,8 @@ public final class Fetcher {
     }
 
     /**
-     * After a rebuild the store may lack the indexes of a copy. Returns the next archive to read if its cartridge is
-     * absent.
+     * Reads the indexes of a copy from tape if the store lacks them, as it may after a rebuild. Returns the next tar
+     * file to read if its cartridge is absent, otherwise null.
      */
     private @Nullable Address readIndexes(Address origin, Set<String> present) throws IOException {
         TapeData data = TapeStores.data(store);
@@ -234,7 +248,10 @@ public final class Fetcher {
                 .sum();
     }
 
-    /** The command fails at once. The order stays for a while, so the cartridge is asked for, and read if it comes. */
+    /**
+     * Handles an order whose cartridge is absent. The command fails at once, but the order stays for a while, so that
+     * the operator is asked for the cartridge and it is read if it arrives.
+     */
     private void absent(Library library, Address origin, String barcode, long ageSeconds) throws IOException {
         library.want(barcode);
         refuse(origin, "it is on the cartridge " + barcode + ", which is not in the library: try again when it is");
@@ -243,7 +260,7 @@ public final class Fetcher {
         }
     }
 
-    /** The order stays. */
+    /** Writes a failure as the result of an order, but keeps the order. */
     private void refuse(Address origin, String why) throws IOException {
         if (!why.equals(refused.put(origin, why))) {
             result(origin, why);
@@ -259,7 +276,9 @@ public final class Fetcher {
         storage.delete(List.of(ORDERS + FetchedCopies.key(origin)));
     }
 
-    /** A file with pieces on other cartridges gets its result from a later poll. */
+    /**
+     * Reads the planned pieces into the warm place. A file that has several pieces gets its result from a later poll.
+     */
     private void fetch(List<Wanted> plan) throws IOException {
         MemorySegment buffer = MemorySegment.ofArray(new byte[plan.isEmpty() ? 0 : ArchiveStore.PART_BYTES]);
         Set<Address> failed = new HashSet<>();

@@ -19,27 +19,27 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
-/** The libraries that one process drives. Stores in the same library share its drives. All threads. */
+/** The tape libraries that one process controls. Stores in the same library share its drives. Thread-safe. */
 public final class Libraries implements AutoCloseable {
     private final TapeAccess access;
     private final Host host;
     private final Consumer<String> log;
     private final Map<Long, TapeSettings> settings = new ConcurrentHashMap<>();
 
-    /** By store, the library that knows its barcodes. */
+    /** For each store id, the library that has been given the spelling of the store's barcodes. */
     private final Map<Long, Library> spelled = new ConcurrentHashMap<>();
 
     private final Map<Long, Writers> writers = new ConcurrentHashMap<>();
     private final Map<Long, String> elsewhere = new TreeMap<>();
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Taken before the other, and held while settings are read and written. */
+    /** Held while settings are read and written. It is taken before {@link #lock}. */
     private final ReentrantLock changing = new ReentrantLock();
 
     private final Map<String, Library> open = new TreeMap<>();
     private boolean closed;
 
-    /** Reads the settings of those stores that are on tape, and touches no device. */
+    /** Reads the settings of the tape stores among the given stores. Opens no device. */
     public Libraries(List<ArchiveStore> stores, TapeAccess access, Host host, Consumer<String> log) throws IOException {
         this.access = access;
         this.host = host;
@@ -56,7 +56,7 @@ public final class Libraries implements AutoCloseable {
         }
     }
 
-    /** Whether this process drives one library for both. */
+    /** Returns whether both stores use the same library on this host. */
     public boolean areShared(ArchiveStore one, ArchiveStore other) {
         return has(one)
                 && has(other)
@@ -68,7 +68,7 @@ public final class Libraries implements AutoCloseable {
         return settings.containsKey(store.id());
     }
 
-    /** The other host that has the drives of a store; null if there is none. */
+    /** Returns the name of the other host that has the drives of a store, or null if there is none. */
     public @Nullable String otherHost(ArchiveStore store) {
         return elsewhere.get(store.id());
     }
@@ -77,12 +77,15 @@ public final class Libraries implements AutoCloseable {
         return access.hostName().get();
     }
 
-    /** Of a store that it {@link #has}. */
+    /** Returns the settings of a store whose drives are on this host (see {@link #has}). */
     public TapeSettings settings(ArchiveStore store) {
         return Objects.requireNonNull(settings.get(store.id()), "the drives are on another host");
     }
 
-    /** Of a store that it {@link #has}. Devices are opened when they are used. */
+    /**
+     * Returns the library of a store whose drives are on this host (see {@link #has}). The devices are opened on first
+     * use.
+     */
     public Library of(ArchiveStore store) throws IOException {
         Library library = opened(settings(store).library());
         if (!library.equals(spelled.get(store.id()))) {
@@ -122,15 +125,19 @@ public final class Libraries implements AutoCloseable {
     }
 
     /**
-     * Reads anew which drives a store has drained: another process may have had its lock.
+     * Rereads which drives a store has drained, because another process may have held the store's lock and changed
+     * that.
      *
-     * @throws IOException also if the store was attached to another library since this process began
+     * @throws IOException also if the store was attached to another library since this process started
      */
     public void reload(ArchiveStore store) throws IOException {
         changeDrained(store, _ -> {});
     }
 
-    /** Changes the settings of a store whose lock this process has. A drive is drained while any store says so. */
+    /**
+     * Drains a drive, or returns it to service, in the settings of a store whose lock this process holds. A drive stays
+     * drained while the settings of any store list it.
+     */
     public void setDrained(ArchiveStore store, String serial, boolean drained) throws IOException {
         changeDrained(store, drained ? serials -> serials.add(serial) : serials -> serials.remove(serial));
     }
@@ -142,7 +149,7 @@ public final class Libraries implements AutoCloseable {
             TapeSettings stored = TapeStores.data(store).settings();
             if (!stored.host().equalsIgnoreCase(own.host()) || !stored.library().equals(own.library())) {
                 throw new IOException(store.location() + " was attached to another library since the agent on "
-                        + own.host() + " began: restart the agents");
+                        + own.host() + " started: restart the agents");
             }
             Set<String> serials = new TreeSet<>(stored.drained());
             change.accept(serials);
@@ -167,7 +174,10 @@ public final class Libraries implements AutoCloseable {
         }
     }
 
-    /** Leaves the devices to other processes, until they are asked for again. Mounts in use fail. */
+    /**
+     * Closes the devices, so that other processes can use them, until they are needed again. Mounts that are in use
+     * fail.
+     */
     public void release() {
         lock.lock();
         try {

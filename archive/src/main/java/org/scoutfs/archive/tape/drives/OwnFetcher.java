@@ -10,7 +10,10 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
-/** Serves a command's own orders for tape, for those stores whose drives are here and that have no agent. */
+/**
+ * Lets a command fetch the copies that it has ordered from tape itself, for the stores that have their drives on this
+ * host and no running agent.
+ */
 public final class OwnFetcher implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -18,7 +21,7 @@ public final class OwnFetcher implements AutoCloseable {
     private final List<ObjectStorage.Held> locks = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
-    /** @param log also gets why a store is not served: reading from it fails then */
+    /** @param log also receives the reason if a store cannot be served; reading from that store then fails */
     public OwnFetcher(List<ArchiveStore> stores, TapeAccess access, Host host, Consumer<String> log)
             throws IOException {
         this.libraries = new Libraries(stores, access, host, log);
@@ -52,7 +55,7 @@ public final class OwnFetcher implements AutoCloseable {
                     host.clock().sleep(POLL_NANOS);
                 }
             } finally {
-                // files that wait for it fail now
+                // Unlocking makes the files that wait for this fetcher fail now.
                 release(lock);
             }
         } catch (IOException | InterruptedException e) {

@@ -10,15 +10,21 @@ import org.scoutfs.tape.sim.LibraryFolder;
 /**
  * How a process reaches tape devices.
  *
- * @param hostName a store's drives are used only on the host that its settings name
+ * @param hostName gives the name of this host. A store's drives are used only on the host that its settings name
  */
 public record TapeAccess(Supplier<String> hostName, Supplier<ScsiBus> bus) {
-    /** As {@link LibraryFolder#create}, for commands, whose classes load nothing of the module tape. */
+    /**
+     * Calls {@link LibraryFolder#create}. It exists so that the classes of commands need not load any class of the
+     * module tape.
+     */
     public static void simulate(Path folder, int drives, int cartridges, long cartridgeBytes) throws IOException {
         LibraryFolder.create(folder, drives, cartridges, cartridgeBytes);
     }
 
-    /** Whether this process uses a library in a folder. All of these have the same serial numbers. */
+    /**
+     * Returns whether this process uses a simulated library in a folder. All simulated libraries have the same serial
+     * numbers.
+     */
     public static boolean isSimulated() {
         return System.getenv(LibraryFolder.VARIABLE) != null;
     }

@@ -7,19 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 
-/** What the writers of one store in one process share. All threads. */
+/** The data that the writers of one store in one process share. Thread-safe. */
 public final class Writers {
     private final Set<String> taken = ConcurrentHashMap.newKeySet();
 
-    /** By barcode, the failures since its last confirmed archive. */
+    /** For each barcode, the number of failures since the last confirmed tar file on that cartridge. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
     private final ReentrantLock catalog = new ReentrantLock();
     private volatile String last = "";
 
     /**
-     * The order in which cartridges are chosen: the fullest first. One that has failed twice, and so in two drives if
-     * there are two, comes behind the others. It is not closed, since all drives may be dirty.
+     * Returns the order in which cartridges are chosen: the fullest first. A cartridge that has failed twice (in two
+     * drives, if there are two) comes after the others. It is not closed, because all drives may be dirty.
      */
     Comparator<CartridgeRecord> order() {
         Map<String, Integer> now = Map.copyOf(failures);
@@ -27,7 +27,7 @@ public final class Writers {
                 .thenComparingLong(record -> -record.bytes());
     }
 
-    /** Returns false if another writer has it. */
+    /** Claims a cartridge for the calling writer. Returns false if another writer has claimed it. */
     boolean take(String barcode) {
         return taken.add(barcode);
     }
@@ -40,7 +40,10 @@ public final class Writers {
         taken.remove(barcode);
     }
 
-    /** Such a one is only chosen if there is no better one. */
+    /**
+     * Returns whether a cartridge has failed more than twice. Such a cartridge is chosen only if there is no better
+     * one.
+     */
     boolean failsAgain(String barcode) {
         return failures.getOrDefault(barcode, 0) > 2;
     }
@@ -54,17 +57,20 @@ public final class Writers {
         last = barcode;
     }
 
-    /** An operator says that the cause of its failures is gone. */
+    /** Resets the failure count of a cartridge, after an operator has said that the cause is gone. */
     public void forgive(String barcode) {
         failures.remove(barcode);
     }
 
-    /** The cartridge that has got the last archive; else empty. */
+    /** Returns the barcode of the cartridge that received the last tar file, or an empty string if there is none. */
     public String last() {
         return last;
     }
 
-    /** Is held while a copy of the catalog gets its state and its stamp, and while it is noted. */
+    /**
+     * Returns the lock that is held while a copy of the catalog gets its state and its stamp, and while the finished
+     * copy is recorded.
+     */
     public ReentrantLock catalogLock() {
         return catalog;
     }

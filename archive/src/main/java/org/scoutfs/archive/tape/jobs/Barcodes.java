@@ -25,9 +25,10 @@ public final class Barcodes {
     private Barcodes() {}
 
     /**
-     * As the library or the store spells them, else in upper case; each once.
+     * Returns the typed barcodes without duplicates, spelled as the library or the store spells them, or else in upper
+     * case.
      *
-     * @throws IllegalArgumentException if one is no barcode
+     * @throws IllegalArgumentException if one of them is not a valid barcode
      */
     public static List<String> resolve(JobContext job, List<String> typed) throws IOException {
         Set<String> known = new TreeSet<>();
@@ -35,7 +36,7 @@ public final class Barcodes {
         try {
             known.addAll(job.library().barcodes());
         } catch (IOException e) {
-            // a job that needs the library meets this again
+            // A job that needs the library will get this error again.
         }
         return typed.stream().map(text -> resolve(text, known)).distinct().toList();
     }
@@ -54,20 +55,20 @@ public final class Barcodes {
                 });
     }
 
-    /** Whether a store has a record of a cartridge, be it damaged. */
+    /** Returns whether a store has a record of a cartridge, even a damaged record. */
     static boolean knows(ArchiveStore store, String barcode) throws IOException {
         CartridgeRecords records = TapeStores.data(store).cartridges();
         return records.get(barcode) != null || records.damaged().contains(barcode);
     }
 
-    /** Whether the store of the job has indexes from a cartridge, whose record may be gone. */
+    /** Returns whether the job's store has indexes from a cartridge, even if the cartridge record is gone. */
     static boolean hasTraces(JobContext job, String barcode) throws IOException {
         List<ObjectStorage.Info> first = new ArrayList<>();
         job.store().storage().forEach(TapeData.ARCHIVES + barcode + "/", object -> !first.add(object));
         return !first.isEmpty();
     }
 
-    /** Null unless another store of this process knows it. */
+    /** Returns another store of this process that has a record of the cartridge, or null if there is none. */
     static @Nullable ArchiveStore otherOwner(JobContext job, String barcode) throws IOException {
         for (ArchiveStore store : job.stores()) {
             if (TapeStores.is(store) && store.id() != job.store().id() && knows(store, barcode)) {
@@ -84,7 +85,12 @@ public final class Barcodes {
                 && !TapeStores.data(job.store()).cartridges().wasRetired(barcode);
     }
 
-    /** @throws BadArgumentException if it is another store's, or neither the store nor the library knows of it */
+    /**
+     * Checks that the job may use a barcode.
+     *
+     * @throws BadArgumentException if the cartridge belongs to another store, or if neither the store nor the library
+     *     knows it
+     */
     public static void requireKnown(JobContext job, String barcode) throws IOException {
         if (!isForeign(job, barcode)) {
             return;
@@ -98,9 +104,9 @@ public final class Barcodes {
         }
     }
 
-    /** Also if it cannot be loaded. */
+    /** Returns whether a cartridge is in the library, even if it cannot be loaded. */
     private static boolean isInLibrary(Library library, String barcode) throws IOException {
-        // it may have been put in just now
+        // The cartridge may have been inserted just now, so an inventory is taken if it is not known.
         boolean present =
                 library.barcodes().contains(barcode) || library.inventory().contains(barcode);
         LibraryState state = library.state();
@@ -110,7 +116,7 @@ public final class Barcodes {
                 || state.leftOutBarcodes().contains(barcode);
     }
 
-    /** Empty if it is a barcode. */
+    /** Returns why a text is not a valid barcode, or an empty string if it is valid. */
     public static String problem(String typed) {
         return CartridgeRecord.isBarcode(typed)
                 ? ""

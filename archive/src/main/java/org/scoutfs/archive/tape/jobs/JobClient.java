@@ -15,11 +15,12 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.ShownText;
 
 /**
- * The side of a command: requests one job, and follows it to its end. If no process has the store's lock and the drives
- * are on this host, it takes the lock and runs the jobs itself. {@link #run} by one thread, {@link #cancel} by any.
+ * The command's side of a job: requests one job and follows it to its end. If no process holds the store's lock and the
+ * drives are on this host, the client takes the lock and runs the jobs itself. One thread calls {@link #run}; any
+ * thread may call {@link #cancel}.
  */
 public final class JobClient {
-    static final String ORPHANED = "the process that ran it has ended; what was done stays: repeat the command";
+    static final String ORPHANED = "the process that ran the job has ended; what was done stays: repeat the command";
 
     private static final long SILENCE_NANOS = 3 * RunningJob.HEARTBEAT_NANOS;
     private static final long DIRECTORY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -38,13 +39,13 @@ public final class JobClient {
     private long linesSeen;
     private boolean stopWritten;
 
-    /** Gets what the user is to see. */
+    /** Receives the output that the user should see. */
     public interface Listener {
         void line(JobReport.Line line);
 
         void progress(String text);
 
-        /** About the job, and not from it. */
+        /** Receives a remark of the client about the job, as opposed to the job's own output. */
         void remark(String text);
     }
 
@@ -57,17 +58,17 @@ public final class JobClient {
         this.listener = listener;
     }
 
-    /** The first call stops the job. The second ends the wait for that. */
+    /** Asks the job to stop. A second call also ends the wait for the job to stop. */
     public void cancel() {
         cancels.incrementAndGet();
     }
 
     /**
-     * Follows the same job if that is under way already.
+     * Requests a job and waits for its end. If the same job is already in progress, follows that job instead.
      *
-     * @throws InterruptedIOException if it was stopped
-     * @throws BadArgumentException if nothing else has failed
-     * @throws IOException if it has failed, or its end is not known; the message says which
+     * @throws InterruptedIOException if the job was stopped
+     * @throws BadArgumentException if bad arguments were the job's only problem
+     * @throws IOException if the job has failed or its outcome is unknown; the message says which
      */
     public void run(String kind, List<String> arguments) throws IOException, InterruptedException {
         try {
@@ -97,7 +98,9 @@ public final class JobClient {
         }
     }
 
-    /** Whether another process has the lock, or this one now. */
+    /**
+     * Returns whether some process holds the store's lock. First tries to take the lock if the drives are on this host.
+     */
     private boolean isServed() throws IOException {
         if (!site.libraries().has(store)) {
             return store.isLocked();
@@ -146,7 +149,7 @@ public final class JobClient {
             } catch (IOException e) {
                 failure = e;
             } catch (IllegalArgumentException e) {
-                failure = new IOException("its report is damaged: " + e.getMessage(), e);
+                failure = new IOException("the report of the job is damaged: " + e.getMessage(), e);
             }
             if (cancels.get() > 1) {
                 throw new InterruptedIOException(
@@ -161,14 +164,18 @@ public final class JobClient {
         }
     }
 
-    /** @return null while it goes on */
+    /**
+     * Polls the job once.
+     *
+     * @return the final report, or null while the job is still running
+     */
     private @Nullable JobReport poll(String id) throws IOException {
         if (cancels.get() > 0 && !stopWritten) {
             files.stop(id);
             stopWritten = true;
             listener.remark("stopping the job; interrupt again to leave without waiting for that");
         }
-        // before the report is read: a process writes its last one before it gives the lock up
+        // The lock is checked before the report is read, because a process writes its last report before it unlocks.
         boolean served = isServed();
         if (runner != null) {
             runner.poll();
@@ -220,11 +227,12 @@ public final class JobClient {
     private String unknown(String why) {
         return why
                 + (runner != null
-                        ? ". It stops with this command, which can be repeated"
-                        : ". It may go on: see 'scoutfs tape status --store', or repeat the command to follow it");
+                        ? ". The job stops with this command, which can be repeated"
+                        : ". The job may still be running: see 'scoutfs tape status --store',"
+                                + " or repeat the command to follow it");
     }
 
-    /** Jobs of other commands that this process has begun. */
+    /** Waits for the jobs that this process has started for other commands. */
     private void awaitOthers() throws IOException, InterruptedException {
         JobRunner own = runner;
         if (own != null && !own.isIdle()) {

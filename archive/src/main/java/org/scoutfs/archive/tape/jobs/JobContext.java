@@ -17,9 +17,9 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
-/** What a running job has, and where its output goes. All threads. */
+/** Gives a running job its store, library and arguments, and collects its output. Thread-safe. */
 public final class JobContext {
-    /** A report has only the last lines; the log of the agent has all. */
+    /** The number of most recent lines that a report keeps. The agent's log has all lines. */
     private static final int MAX_LINES = 1000;
 
     private static final int MAX_LINE_CHARS = 2000;
@@ -53,12 +53,12 @@ public final class JobContext {
         this.stop = stop;
     }
 
-    /** A tape store, whose lock this process has. */
+    /** Returns the job's tape store. This process holds its lock. */
     public ArchiveStore store() {
         return store;
     }
 
-    /** All that the process has open, this one among them. */
+    /** Returns all stores that this process has open, including the job's own. */
     public List<ArchiveStore> stores() {
         return site.stores();
     }
@@ -67,12 +67,12 @@ public final class JobContext {
         return site.libraries();
     }
 
-    /** That of the store. */
+    /** Returns the library of the job's store. */
     public Library library() throws IOException {
         return site.libraries().of(store);
     }
 
-    /** How many drives the job may use at a time. Beside an agent some stay for recalls. */
+    /** Returns how many drives the job may use at a time. In an agent, some drives stay free for recalls. */
     public int drives() throws IOException {
         try {
             int all = Math.max(1, library().drives());
@@ -80,17 +80,20 @@ public final class JobContext {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            // The work meets this again if it needs the library.
+            // The job will get this error again if it needs the library.
             return 1;
         }
     }
 
-    /** A drill leaves a rebuilt place beside the living one, and its cartridges are those of the living store. */
+    /**
+     * Throws if the store was rebuilt from tape and no agent has archived into it yet. A drill leaves such a warm place
+     * beside the live one, and its cartridges still belong to the live store.
+     */
     public void requireOwnCartridges() throws IOException {
         if (StoreHistory.isRebuilt(store.storage())) {
             throw new IOException(store.location()
                     + " was rebuilt from tape, and no agent archives into it yet. It may be that of a drill,"
-                    + " so it changes no cartridge. After a real restore, start the agent first");
+                    + " so it is not allowed to change cartridges. After a real restore, start the agent first");
         }
     }
 
@@ -98,7 +101,7 @@ public final class JobContext {
         return site.host();
     }
 
-    /** Null without a mounted volume. */
+    /** Returns the staging of the mounted volume, or null if this process has no mounted volume. */
     public @Nullable Staging staging() {
         return site.staging();
     }
@@ -107,7 +110,9 @@ public final class JobContext {
         return request.arguments();
     }
 
-    /** The user has cancelled it, the agent stops, or the lock is lost. */
+    /**
+     * Returns whether the job must stop: the user has cancelled it, the agent is stopping, or the store's lock is lost.
+     */
     public boolean isStopped() {
         return stop.getAsBoolean();
     }
@@ -118,17 +123,17 @@ public final class JobContext {
         }
     }
 
-    /** A line for standard output. */
+    /** Sends a line to the command's standard output. */
     public void print(String text) {
         add(text, false);
     }
 
-    /** A line for standard error. The job goes on, and fails at its end. */
+    /** Sends a line to the command's standard error. The job continues, and fails at its end. */
     public void problem(String text) {
         add(text, true);
     }
 
-    /** As the other, with the reason of a failure behind the text. */
+    /** Reports a problem like {@link #problem(String)}, with the reason for a failure appended to the text. */
     public void problem(String text, IOException why) {
         problem(text + ": " + Reason.of(why));
         synchronized (this) {
@@ -136,7 +141,7 @@ public final class JobContext {
         }
     }
 
-    /** What it does now; replaces the last. Cheap. */
+    /** Sets the text that says what the job is doing now, replacing the previous one. Cheap to call. */
     public void progress(String text) {
         progress = cut(text);
     }
@@ -162,17 +167,17 @@ public final class JobContext {
         return problems;
     }
 
-    /** The first problem, and how many more there are; empty if there is none. */
+    /** Returns the first problem and the number of further problems, or an empty string if there was none. */
     synchronized String problemSummary() {
         return problems <= 1 ? firstProblem : firstProblem + "; and " + Counted.of(problems - 1, "more problem");
     }
 
-    /** Whether no problem has another cause than a bad argument. */
+    /** Returns whether all problems so far, if any, were caused by bad arguments. */
     synchronized boolean hasOnlyBadArguments() {
         return problems == badArguments;
     }
 
-    /** As of a job that runs. */
+    /** Returns a report of the output so far, with the state {@code RUNNING}. */
     public synchronized JobReport report(long seconds) {
         return new JobReport(JobReport.State.RUNNING, seconds, progress, dropped, List.copyOf(lines), "");
     }

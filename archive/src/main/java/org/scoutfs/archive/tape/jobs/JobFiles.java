@@ -15,8 +15,9 @@ import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.Storages;
 
 /**
- * The objects of jobs. Each has one writer: the command for {@code ID.request} and {@code ID.stop}, the holder of the
- * store's lock for {@code ID.report}. Ids sort by time. All threads.
+ * Reads and writes the objects that represent jobs in the warm place. Each object has one writer: the command writes
+ * {@code ID.request} and {@code ID.stop}, and the holder of the store's lock writes {@code ID.report}. Job ids sort by
+ * time. Thread-safe.
  */
 public final class JobFiles {
     private static final String PREFIX = "tape/jobs/";
@@ -28,14 +29,14 @@ public final class JobFiles {
 
     private final ObjectStorage storage;
 
-    /** Which objects a job has. */
+    /** Which of a job's three objects exist. */
     record Entry(String id, boolean requested, boolean reported, boolean stopped) {}
 
     /**
-     * A job as it stands in the store.
+     * A job as it is saved in the store.
      *
-     * @param report null while it has not begun
-     * @param cancelled whether its command has asked it to stop
+     * @param report null until the job has started
+     * @param cancelled whether the command has asked the job to stop
      */
     public record Job(
             String id, JobRequest request, @Nullable JobReport report, boolean cancelled) {}
@@ -44,12 +45,12 @@ public final class JobFiles {
         this.storage = storage;
     }
 
-    /** Whether requests are billed. */
+    /** Returns whether the warm place is a remote bucket, where requests cost money. */
     boolean isBucket() {
         return storage.directory() == null && Storages.isRemote(storage.location());
     }
 
-    /** The oldest first. Other names are ignored. */
+    /** Lists the jobs, oldest first. Ignores objects with other names. */
     List<Entry> list() throws IOException {
         Set<String> ids = new TreeSet<>();
         Set<String> names = new HashSet<>();
@@ -67,7 +68,7 @@ public final class JobFiles {
                 .toList();
     }
 
-    /** All but the damaged ones, the oldest first. */
+    /** Reads all jobs except damaged ones, oldest first. */
     public List<Job> jobs() throws IOException {
         List<Job> jobs = new ArrayList<>();
         for (Entry entry : list()) {
@@ -77,13 +78,13 @@ public final class JobFiles {
                     jobs.add(new Job(entry.id, request, entry.reported ? report(entry.id) : null, entry.stopped));
                 }
             } catch (IllegalArgumentException e) {
-                // the runner reports it
+                // The job runner reports the damaged job.
             }
         }
         return jobs;
     }
 
-    /** @return its id */
+    /** Writes the request for a new job, and returns the job's id. */
     String submit(JobRequest request, long random) throws IOException {
         String id = "%010x-%016x".formatted(request.seconds(), random);
         storage.put(PREFIX + id + REQUEST, request.encode());
@@ -98,21 +99,32 @@ public final class JobFiles {
         storage.put(PREFIX + id + REPORT, report.encode());
     }
 
-    /** @throws IllegalArgumentException if it is damaged */
+    /**
+     * Returns the request of a job, or null if there is none.
+     *
+     * @throws IllegalArgumentException if the request is damaged
+     */
     @Nullable
     JobRequest request(String id) throws IOException {
         Fields fields = read(id + REQUEST);
         return fields == null ? null : JobRequest.decode(fields);
     }
 
-    /** @throws IllegalArgumentException if it is damaged */
+    /**
+     * Returns the report of a job, or null if there is none.
+     *
+     * @throws IllegalArgumentException if the report is damaged
+     */
     @Nullable
     JobReport report(String id) throws IOException {
         Fields fields = read(id + REPORT);
         return fields == null ? null : JobReport.decode(fields);
     }
 
-    /** The request goes first: without its report it would be a new one. */
+    /**
+     * Deletes the objects of a job. The request is deleted first, because a request without a report would count as a
+     * new job.
+     */
     void remove(String id) throws IOException {
         storage.delete(List.of(PREFIX + id + REQUEST));
         storage.delete(List.of(PREFIX + id + STOP, PREFIX + id + REPORT));

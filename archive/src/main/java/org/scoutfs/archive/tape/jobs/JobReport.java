@@ -5,24 +5,28 @@ import java.util.Locale;
 import org.scoutfs.archive.store.Fields;
 
 /**
- * How far a job is.
+ * The state, progress and latest output of a job.
  *
- * @param seconds Unix time of this report
- * @param dropped how many lines came before these
- * @param failure why it has failed or stopped; else empty
+ * @param seconds the Unix time of this report
+ * @param dropped the number of earlier lines that are no longer in {@code lines}
+ * @param failure why the job has failed or stopped; otherwise empty
  */
 public record JobReport(State state, long seconds, String progress, long dropped, List<Line> lines, String failure) {
-    /** All but the first are final. */
+    /** The state of a job. All states except {@code RUNNING} are final. */
     public enum State {
         RUNNING,
         DONE,
         FAILED,
-        /** Its only problems were bad arguments. */
+        /** The job has failed, and its only problems were bad arguments. */
         REFUSED,
         STOPPED
     }
 
-    /** @param problem whether it belongs on standard error */
+    /**
+     * One line of a job's output.
+     *
+     * @param problem whether the line belongs on standard error
+     */
     public record Line(String text, boolean problem) {}
 
     static JobReport failed(long seconds, String why) {

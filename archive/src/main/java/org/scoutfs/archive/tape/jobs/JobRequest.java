@@ -5,9 +5,9 @@ import org.scoutfs.archive.store.Fields;
 import org.scoutfs.libc.ShownText;
 
 /**
- * What a command asks for.
+ * A command's request for a job.
  *
- * @param seconds Unix time at which it did
+ * @param seconds the Unix time of the request
  */
 public record JobRequest(String kind, List<String> arguments, long seconds) {
     public JobRequest {
@@ -18,7 +18,7 @@ public record JobRequest(String kind, List<String> arguments, long seconds) {
         return kind.equals(other.kind) && arguments.equals(other.arguments);
     }
 
-    /** For people. */
+    /** Returns the kind and the first arguments, for log lines and status output. */
     public String text() {
         String first = String.join(" ", arguments.stream().limit(5).toList());
         return ShownText.of((kind + " " + first).strip()) + (arguments.size() > 5 ? " ..." : "");

@@ -14,13 +14,19 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.ShownText;
 
-/** Runs the jobs of one store while this process has its lock. One thread polls; each job gets another. */
+/**
+ * Runs the jobs of one store while this process holds the store's lock. One thread polls for requests; each job runs in
+ * its own thread.
+ */
 public final class JobRunner {
     private static final int MAX_RUNNING = 32;
     private static final int MAX_RESULTS = 50;
     private static final long RESULT_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
-    /** A request whose command was killed must not surprise an administrator days later. */
+    /**
+     * The age at which a request is refused. A request whose command was killed must not surprise an administrator days
+     * later.
+     */
     public static final long EXPIRY_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
     private static final long DIRECTORY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,13 +40,16 @@ public final class JobRunner {
     private final HostClock clock;
     private final Map<String, RunningJob> running = new ConcurrentSkipListMap<>();
 
-    /** When each has ended, in Unix time. Their reports are not read again. */
+    /** For each finished job, the Unix time at which it ended. The reports of these jobs are not read again. */
     private final NavigableMap<String, Long> results = new TreeMap<>();
 
     private boolean accepting = true;
     private long nextNanos;
 
-    /** @param ending stops the jobs; it holds also while this process lacks the lock */
+    /**
+     * @param ending stops the jobs when it returns true. It must also return true while this process does not hold the
+     *     lock
+     */
     public JobRunner(JobSite site, ArchiveStore store, BooleanSupplier ending) {
         this.site = site;
         this.store = store;
@@ -50,18 +59,19 @@ public final class JobRunner {
         this.nextNanos = clock.nanoTime();
     }
 
-    /** Whether no job is at work. Any thread. */
+    /** Returns whether no job is running. Any thread may call it. */
     public boolean isIdle() {
         return running.values().stream().allMatch(RunningJob::hasEnded);
     }
 
-    /** Later requests are left to the next process. */
+    /** Stops starting new jobs. Later requests are left to the next process that takes the lock. */
     void stopAccepting() {
         accepting = false;
     }
 
     /**
-     * Begins new jobs, and writes the reports of the others. Call it often: it asks the store only when that is due.
+     * Starts new jobs, and writes the reports of running ones. It can be called often, because it accesses the store
+     * only when a poll is due.
      */
     public void poll() throws IOException {
         if (clock.nanoTime() - nextNanos < 0 || ending.getAsBoolean()) {
@@ -103,7 +113,10 @@ public final class JobRunner {
                 begin(entry.id(), request);
             }
         } catch (IllegalArgumentException e) {
-            end(entry.id(), JobReport.failed(seconds(), "its file is damaged: " + ShownText.of(Reason.of(e))));
+            end(
+                    entry.id(),
+                    JobReport.failed(
+                            seconds(), "the request or report of the job is damaged: " + ShownText.of(Reason.of(e))));
         }
     }
 
@@ -112,12 +125,16 @@ public final class JobRunner {
         if (kind == null) {
             refuse(id, "the agent does not know '" + ShownText.of(request.kind()) + "': upgrade and restart it");
         } else if (seconds() - request.seconds() > EXPIRY_SECONDS) {
-            refuse(id, "it was requested more than an hour ago, or the clocks of the hosts differ: repeat the command");
+            refuse(
+                    id,
+                    "the job was requested more than an hour ago, or the clocks of the hosts differ: repeat the"
+                            + " command");
         } else if (running.size() >= MAX_RUNNING) {
-            refuse(id, MAX_RUNNING + " jobs run already: repeat the command later");
+            refuse(id, MAX_RUNNING + " jobs are already running: repeat the command later");
         } else {
             RunningJob job = new RunningJob(id, request, site, store, ending);
-            // first, so that no successor begins it again
+            // The first report is saved before the job starts, so that the next holder of the lock does not start it
+            // again.
             job.save();
             running.put(id, job);
             site.host().threads().platform("archive-job", () -> job.run(kind));
@@ -147,7 +164,7 @@ public final class JobRunner {
 
     private void removeOldResults() throws IOException {
         for (Map.Entry<String, Long> result : new TreeMap<>(results).entrySet()) {
-            // its command may not have read a fresh one yet
+            // A recent result is always kept, because its command may not have read it yet.
             long age = seconds() - result.getValue();
             if (age > (results.size() > MAX_RESULTS ? EXPIRY_SECONDS : RESULT_SECONDS)) {
                 files.remove(result.getKey());

@@ -12,10 +12,10 @@ import org.scoutfs.host.Host;
 /**
  * What the jobs of one process share.
  *
- * @param stores all that the process has open
- * @param staging null without a mounted volume
- * @param kinds by their names in requests
- * @param log gets each line of each job
+ * @param stores all stores that the process has open
+ * @param staging null if the process has no mounted volume
+ * @param kinds the kinds of job, by the names that requests use
+ * @param log receives every output line of every job
  */
 public record JobSite(
         List<ArchiveStore> stores,

@@ -23,25 +23,28 @@ import org.scoutfs.tape.library.Mount;
 import org.scoutfs.tape.selftest.Selftest;
 
 /**
- * {@code scoutfs tape label}. Its arguments are barcodes, which may follow {@link #FORCE}, or {@code --blank} and a
- * number. Without force it writes only on a cartridge that the drive shows to be blank.
+ * The job of {@code scoutfs tape label}. Its arguments are either barcodes, optionally after {@link #FORCE}, or
+ * {@code --blank} and a number. Without {@link #FORCE}, it writes only to cartridges that the drive finds blank.
  */
 public final class LabelJob {
     public static final String KIND = "label";
     public static final String BLANK = "--blank";
 
-    /** It may go on with '=' and the id of another store, whose cartridges may then be erased too. */
+    /**
+     * The argument that allows erasing. It may be followed by '=' and the id of another store, whose cartridges may
+     * then be erased too.
+     */
     public static final String FORCE = "--force";
 
     private final JobContext job;
 
-    /** The id behind {@link #FORCE}, which may be empty; null without force. */
+    /** The store id that follows {@link #FORCE}; empty if no id was given, and null if {@link #FORCE} was not given. */
     private final @Nullable String force;
 
     private final TapeData data;
     private final Library library;
 
-    /** This cartridge cannot be labelled; the next may. */
+    /** One cartridge cannot be labelled. The job continues with the next. */
     private static final class UnfitException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -151,8 +154,8 @@ public final class LabelJob {
     }
 
     /**
-     * Null if it is blank, or may be erased by force. A cartridge that cannot be read may be anybody's, and is never
-     * erased.
+     * Returns the cartridge if it has a label of this store, or null if it is blank or {@link #FORCE} allows erasing
+     * it. Throws otherwise. An unreadable cartridge may belong to anybody, so it is never erased.
      */
     private @Nullable Cartridge ownOrErasable(Mount mount) throws IOException {
         try {
@@ -184,8 +187,8 @@ public final class LabelJob {
 
     private String write(Mount mount, String barcode) throws IOException {
         CartridgeRecord record = data.cartridges().get(barcode);
-        // Without a robot, the cartridge of the record may stand on a shelf.
-        // The indexes of a lost one are what repack needs to make its copies anew.
+        // Without a robot, the recorded cartridge may be on a shelf. The indexes of a lost cartridge must stay, because
+        // repack needs them to recreate its copies.
         if (record != null
                 ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
                 : Barcodes.hasTraces(job, barcode)) {
@@ -204,7 +207,10 @@ public final class LabelJob {
         return " is labelled";
     }
 
-    /** A job that was killed between label and record has left a label and nothing behind it. */
+    /**
+     * Handles a cartridge that already has a label of this store, and returns the rest of the result line. Records the
+     * cartridge if it holds only a label, as happens when a job is killed between writing the label and the record.
+     */
     private String recognize(Cartridge cartridge, String barcode) throws IOException {
         Label label = cartridge.label();
         if (!label.barcode().equals(barcode)) {
@@ -219,10 +225,10 @@ public final class LabelJob {
         }
         if (!cartridge.isEmpty()) {
             throw new UnfitException(
-                    "it has archives of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
+                    "it has tar files of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
         }
         if (record != null ? !record.isEmpty() : Barcodes.hasTraces(job, barcode)) {
-            throw new UnfitException("the store has archives on another cartridge with that barcode; if that is gone,"
+            throw new UnfitException("the store has tar files on another cartridge with that barcode; if that is gone,"
                     + " give it up with 'scoutfs tape lose' and 'repack'");
         }
         data.cartridges().put(CartridgeRecord.of(label));

@@ -14,7 +14,7 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
 import org.scoutfs.tape.library.LibraryState.DriveState;
 
-/** {@code scoutfs tape import}, {@code export} and {@code drain}. */
+/** The jobs of {@code scoutfs tape import}, {@code export} and {@code drain}. */
 public final class LibraryJobs {
     public static final String IMPORT = "import";
     public static final String EXPORT = "export";
@@ -38,7 +38,7 @@ public final class LibraryJobs {
         job.print("the library has " + Counted.of(state.barcodes().size(), "cartridge"));
     }
 
-    /** Its arguments are barcodes. */
+    /** Exports the cartridges whose barcodes are the job's arguments. */
     public static void export(JobContext job) throws IOException {
         Library library = job.library();
         for (String barcode : Barcodes.resolve(job, job.arguments())) {
@@ -67,12 +67,15 @@ public final class LibraryJobs {
         return new BadArgumentException(unknown ? Barcodes.UNKNOWN : "it is not in the library");
     }
 
-    /** Its arguments are a serial number, or {@link #UNDO} and one. */
+    /**
+     * Drains a drive, or returns it to service. The job's argument is the drive's serial number, optionally after
+     * {@link #UNDO}.
+     */
     public static void drain(JobContext job) throws IOException, InterruptedException {
         List<String> arguments = job.arguments();
         boolean undo = arguments.size() == 2 && arguments.getFirst().equals(UNDO);
         if (arguments.size() != 1 && !undo) {
-            throw new IllegalArgumentException("it names no drive");
+            throw new IllegalArgumentException("the request names no drive");
         }
         if (undo) {
             undrain(job, arguments.getLast());
@@ -102,7 +105,7 @@ public final class LibraryJobs {
 
     private static void undrain(JobContext job, String typed) throws IOException {
         Set<String> drained = job.libraries().settings(job.store()).drained();
-        // a drive that was replaced is not there any more
+        // The settings are searched first, because a drive that was replaced is no longer in the library.
         String known =
                 drained.stream().filter(typed::equalsIgnoreCase).findFirst().orElse(null);
         String serial = known != null ? known : drive(job, typed).serial();

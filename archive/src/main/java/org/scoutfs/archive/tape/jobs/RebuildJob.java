@@ -9,7 +9,7 @@ import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.tape.rebuild.WarmPlace;
 import org.scoutfs.error.FsException;
 
-/** Adds cartridges that the rebuild of a store has not seen. */
+/** The job that adds the cartridges to a store that its rebuild has not read yet. */
 public final class RebuildJob implements Rebuild.Watch {
     public static final String KIND = "rebuild";
 

@@ -14,9 +14,12 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** A job from its first report to its last. Its own thread calls {@link #run}, that of the runner the others. */
+/**
+ * A job from its first report to its last. The job's own thread calls {@link #run}; the runner's thread calls the other
+ * methods.
+ */
 final class RunningJob {
-    /** A report is written so often even if nothing has changed: its command takes silence for a failure. */
+    /** The longest time between two reports, even if nothing has changed. The command treats silence as a failure. */
     static final long HEARTBEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String id;
@@ -41,7 +44,7 @@ final class RunningJob {
 
     void run(TapeJob job) {
         site.log().accept("tape " + request.text() + " begins");
-        String failure = "it has ended with an internal error; see the log";
+        String failure = "the job has ended with an internal error; see the log";
         try {
             failure = attempt(job);
         } finally {
@@ -57,12 +60,16 @@ final class RunningJob {
             try {
                 save();
             } catch (IOException e) {
-                // the runner tries again
+                // The job runner will try again to save the report.
             }
         }
     }
 
-    /** @return why it has failed; empty if it has not */
+    /**
+     * Runs the job.
+     *
+     * @return why the job has failed, or an empty string if it succeeded
+     */
     private String attempt(TapeJob job) {
         try {
             site.libraries().reload(context.store());
@@ -84,7 +91,7 @@ final class RunningJob {
             StringWriter trace = new StringWriter();
             e.printStackTrace(new PrintWriter(trace));
             site.log().accept(trace.toString().strip());
-            return "it has ended with an internal error: " + e;
+            return "the job has ended with an internal error: " + e;
         }
     }
 
@@ -96,7 +103,7 @@ final class RunningJob {
         return result != null;
     }
 
-    /** Its last report if that is in the store, else null. */
+    /** Returns the job's final report once it is saved in the store, otherwise null. */
     @Nullable
     JobReport savedResult() {
         JobReport last = saved;

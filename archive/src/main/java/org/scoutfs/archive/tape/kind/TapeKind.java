@@ -15,7 +15,7 @@ import org.scoutfs.archive.store.LayoutKind;
 import org.scoutfs.archive.tape.layout.TapeLayout;
 import org.scoutfs.error.FsException;
 
-/** The stores whose contents are on cartridges. */
+/** The kind of store that keeps its contents on cartridges. */
 public final class TapeKind implements LayoutKind, Sweeper, Outlook {
     private static final int VERSION = 5;
 

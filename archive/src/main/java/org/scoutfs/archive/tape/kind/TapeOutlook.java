@@ -20,7 +20,10 @@ import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.tape.cartridge.Address;
 
-/** What batches and cartridges mean for the {@link Explanation} of one file. Any host can find that out. */
+/**
+ * Adjusts the {@link Explanation} of one file for the batches and cartridges of tape stores. It works on any host,
+ * because it needs no drive.
+ */
 final class TapeOutlook {
     private static final String UNSERVED = "waits for the agent with the tape drives";
 
@@ -105,7 +108,7 @@ final class TapeOutlook {
     private List<String> barcodes(ArchiveStore store) throws IOException {
         ArchiveRecord record = ArchiveRecord.of(file.facts(), store);
         Address origin = record == null ? null : TapeObject.origin(record.place());
-        // not what this agent remembers: another host may have repacked the copy
+        // Bypasses this agent's cache, because another host may have repacked the copy.
         TapeData data = new TapeData(store.storage(), store.id());
         List<String> barcodes = new ArrayList<>();
         if (origin == null || data.stateOf(origin) == CartridgeRecord.State.LOST) {
@@ -120,7 +123,10 @@ final class TapeOutlook {
         }
     }
 
-    /** It does not ask who has the lock: closing that file would take the lock from this process. */
+    /**
+     * Reads the last report of the store's agent. Does not check who holds the lock, because closing the lock file
+     * would drop this process's own lock.
+     */
     private TapeProgress progress(ArchiveStore store) throws IOException {
         return TapeProgress.of(ArchiveProgress.reportOfArchiver(store, now));
     }

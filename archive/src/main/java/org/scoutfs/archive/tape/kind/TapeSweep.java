@@ -32,8 +32,8 @@ import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TarFile;
 
 /**
- * Decides each copy in a tape store, by the indexes, and notes those that nothing needs for repack. All pieces with one
- * origin are decided together, wherever they are. One thread.
+ * Prunes a tape store: decides from the indexes which copies are no longer needed, and notes them so that repack can
+ * leave them out. All pieces with the same origin are decided together, wherever they are. Not thread-safe.
  */
 final class TapeSweep implements AutoCloseable {
     private final Sweeper.Job job;
@@ -44,15 +44,22 @@ final class TapeSweep implements AutoCloseable {
     private final Report report;
     private final Listing indexes;
 
-    /** Lines of {@link Piece}, so in the order of origins. */
+    /** One line for each {@link Piece}. The lines sort by origin. */
     private final SortedLines pieces;
 
-    /** Lines {@code ARCHIVE OFFSET BYTES FIRST}. */
+    /**
+     * One line for each piece that is no longer needed: its tar file, offset, size, and whether it is the first piece
+     * of its copy.
+     */
     private final SortedLines dead;
 
     private final Map<String, Long> neededBytes = new HashMap<>();
 
-    /** @param seconds when its index was recorded, by the clock of the store */
+    /**
+     * One piece of a copy, as an index lists it.
+     *
+     * @param seconds when its index was recorded, by the clock of the store
+     */
     private record Piece(
             CopyLocation.Part origin,
             long ino,
@@ -119,17 +126,18 @@ final class TapeSweep implements AutoCloseable {
         if (address == null || cartridge == null) {
             return;
         }
-        TarFile archive = data.archive(address);
-        if (archive == null) {
+        TarFile tarFile = data.archive(address);
+        if (tarFile == null) {
             store.checkPresent();
-            report.problem(report.where(index.name()) + " is damaged, and its copies stay: 'scoutfs tape verify "
+            report.problem(report.where(index.name())
+                    + " is damaged, and the copies that this index lists are kept: 'scoutfs tape verify "
                     + address.barcode() + "' reads it from the cartridge");
             neededBytes.merge(address.barcode(), cartridge.bytes(), Math::max);
             return;
         }
-        for (Member member : archive.members()) {
+        for (Member member : tarFile.members()) {
             if (!member.isVoid() && member.file().kind() == SourceFile.Kind.USER) {
-                Address at = Address.of(cartridge.label(), archive.place(), member.offset());
+                Address at = Address.of(cartridge.label(), tarFile.place(), member.offset());
                 Address origin = Objects.requireNonNullElse(member.origin(), at);
                 pieces.add(new Piece(
                                 new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), 0),
@@ -164,14 +172,14 @@ final class TapeSweep implements AutoCloseable {
     private void decide(List<Piece> copy, long cutOff, long writingSeconds) throws FsException, IOException {
         Piece first = copy.getFirst();
         long written = copy.stream().mapToLong(Piece::seconds).max().orElseThrow();
-        // The writer may go on with an unfinished copy after days without a cartridge, and then record it.
+        // The writer may resume an unfinished copy after days without a cartridge, and then record it.
         long recordable = copy.stream().anyMatch(Piece::last) ? written : Math.max(written, writingSeconds);
         ObjectStorage.Info index = new ObjectStorage.Info(first.origin.object(), 0, recordable);
-        CopyLocation place = new CopyLocation(new ObjectName(first.ino, first.version, ""), first.origin);
+        CopyLocation location = new CopyLocation(new ObjectName(first.ino, first.version, ""), first.origin);
         boolean needed = written > cutOff
                 || sweep.needs(
                         first.origin,
-                        new Copy(first.ino, first.version, index, place, record -> isNamed(place, record)));
+                        new Copy(first.ino, first.version, index, location, record -> isNamed(location, record)));
         report.kept(needed ? 1 : 0);
         for (Piece piece : copy) {
             if (needed) {
@@ -182,7 +190,10 @@ final class TapeSweep implements AutoCloseable {
         }
     }
 
-    /** If the record leads nowhere, a copy that was written twice may be the only one. */
+    /**
+     * Returns whether a record refers to a copy. If the record's own copy cannot be found, any copy of the same data
+     * version counts, because it may be the only one left.
+     */
     private boolean isNamed(CopyLocation copy, ArchiveRecord record) throws IOException {
         Address origin = TapeObject.origin(record.place());
         return origin != null
@@ -191,12 +202,12 @@ final class TapeSweep implements AutoCloseable {
                                 && data.pieces(origin).isEmpty());
     }
 
-    private void note(String archive, SortedLines.Cursor cursor, boolean dryRun) throws IOException {
-        Set<Long> before = notes.of(archive);
+    private void note(String tarFile, SortedLines.Cursor cursor, boolean dryRun) throws IOException {
+        Set<Long> before = notes.of(tarFile);
         Set<Long> now = new HashSet<>();
         long copies = 0;
         long bytes = 0;
-        while (cursor.seek(archive + " ")) {
+        while (cursor.seek(tarFile + " ")) {
             String[] words = Objects.requireNonNull(cursor.next()).split(" ", -1);
             long offset = Long.parseLong(words[1]);
             if (now.add(offset) && !before.contains(offset)) {
@@ -205,9 +216,9 @@ final class TapeSweep implements AutoCloseable {
             }
         }
         if (!dryRun && !now.equals(before)) {
-            notes.put(archive, now);
+            notes.put(tarFile, now);
         }
-        report.noted(archive, copies, bytes);
+        report.noted(tarFile, copies, bytes);
     }
 
     @Override

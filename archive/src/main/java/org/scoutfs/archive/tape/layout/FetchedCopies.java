@@ -16,17 +16,20 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 
 /**
- * Copies on tape that are wanted outside of their files, as by {@code undelete}. The process with the drives reads them
- * into the warm place, where they stay for a day. All threads.
+ * Reads copies on tape that are needed outside of their files, for example by {@code undelete}. The process with the
+ * drives copies them into the warm place, where they stay for a day. Thread-safe.
  */
 public final class FetchedCopies implements TapeReader {
-    /** An empty object for each copy that is wanted. */
+    /** The name prefix of orders. An order is an empty object that asks for one copy. */
     public static final String ORDERS = "tape/fetch/orders/";
 
-    /** Empty if all pieces of the copy are there; else why they are not. */
+    /**
+     * The name prefix of results. A result is empty if all pieces of the copy were fetched; otherwise it says why they
+     * were not.
+     */
     public static final String RESULTS = "tape/fetch/results/";
 
-    /** {@code KEY.PIECE}: the stored parts of a piece. */
+    /** The name prefix of fetched pieces. The object {@code KEY.PIECE} holds the stored parts of one piece. */
     public static final String PIECES = "tape/fetch/pieces/";
 
     private final ObjectStorage storage;
@@ -34,7 +37,7 @@ public final class FetchedCopies implements TapeReader {
     private final boolean orders;
     private volatile boolean complete;
 
-    /** @param orders whether it orders a copy that is not there */
+    /** @param orders whether a read places an order if the copy has not been fetched */
     FetchedCopies(ObjectStorage storage, Address origin, boolean orders) {
         this.orders = orders;
         this.storage = storage;
@@ -51,7 +54,7 @@ public final class FetchedCopies implements TapeReader {
         return origin.toString().replace('/', '.').replace('@', '=');
     }
 
-    /** Null if it is no {@link #key}. */
+    /** Returns the origin that a {@link #key} stands for, or null if the text is not a key. */
     public static @Nullable Address originOf(String key) {
         return Address.parse(key.replace('.', '/').replace('=', '@'));
     }
@@ -61,7 +64,7 @@ public final class FetchedCopies implements TapeReader {
     }
 
     @Override
-    public void read(long storeId, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
+    public void read(long storeId, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
         Member member = piece.member();
         int index = Collections.binarySearch(member.parts(), part, Comparator.comparingLong(Member.Part::number));
@@ -74,23 +77,23 @@ public final class FetchedCopies implements TapeReader {
             storage.read(nameOf(origin, member.piece()), (long) index * member.partBytes(), to.asByteBuffer());
         } catch (NoSuchFileException e) {
             complete = false;
-            throw missing(storeId, place, piece.address());
+            throw missing(storeId, location, piece.address());
         }
     }
 
     @Override
-    public void readIndex(long storeId, CopyLocation place, Address archive) throws IOException {
+    public void readIndex(long storeId, CopyLocation location, Address tarFile) throws IOException {
         ObjectStorage.Info result = storage.info(RESULTS + key(origin));
         if (result != null && result.bytes() > 0) {
             throw new RejectedObjectException(new String(storage.get(RESULTS + key(origin)), UTF_8));
         }
-        throw missing(storeId, place, archive);
+        throw missing(storeId, location, tarFile);
     }
 
-    private OnTapeException missing(long storeId, CopyLocation place, Address address) throws IOException {
+    private OnTapeException missing(long storeId, CopyLocation location, Address address) throws IOException {
         if (orders) {
             order(storage, origin);
         }
-        return new OnTapeException(storeId, place, address);
+        return new OnTapeException(storeId, location, address);
     }
 }

@@ -10,9 +10,9 @@ public final class OnTapeException extends UnloadedException {
 
     private final transient Address address;
 
-    /** @param address of the piece that is needed next */
-    public OnTapeException(long store, CopyLocation place, Address address) {
-        super(store, place, "the cartridge " + address.barcode());
+    /** @param address the address of the piece that is needed next */
+    public OnTapeException(long store, CopyLocation location, Address address) {
+        super(store, location, "the cartridge " + address.barcode());
         this.address = address;
     }
 

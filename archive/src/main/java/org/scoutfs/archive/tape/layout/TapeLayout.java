@@ -23,14 +23,17 @@ import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Address;
 
-/** The objects of a store of version 5, which are on cartridges. Their tables need no drive. All threads. */
+/**
+ * The layout of a store of store version 5, whose objects are on cartridges. Their tables of checksums can be read
+ * without a drive. Thread-safe.
+ */
 public final class TapeLayout implements Layout {
     private final ObjectStorage storage;
     private final TapeData data;
     private final String location;
     private final long storeId;
 
-    /** Whether recalls come through the agent of the volume that owns the store. */
+    /** Whether recalls order their copies from the agent of the volume that owns the store. */
     private volatile boolean throughOwner;
 
     private record Copy(List<TapePiece> pieces, TapeObject object) {}
@@ -56,7 +59,10 @@ public final class TapeLayout implements Layout {
         return data.settings().host();
     }
 
-    /** What this process remembers does not count: another host may have changed the state. */
+    /**
+     * Returns the state of the cartridges that hold a copy. Bypasses this process's cache, because another host may
+     * have changed that state.
+     */
     @Override
     public MediumState mediumState(CopyLocation place) throws IOException {
         Address origin = TapeObject.origin(place);
@@ -133,12 +139,15 @@ public final class TapeLayout implements Layout {
         TapeObject object =
                 new TapeObject(pieces.stream().map(TapePiece::member).toList());
         if (!object.name().equals(place.name())) {
-            throw new DamagedObjectException("object " + where(place) + " has other contents than its record names");
+            throw new DamagedObjectException("object " + where(place) + " has different contents than its record says");
         }
         return new Copy(pieces, object);
     }
 
-    /** Until then no copy counts as damaged. */
+    /**
+     * Throws if a rebuild has not read all cartridges yet. Until it has, a missing copy counts as unreadable, not as
+     * damaged.
+     */
     private void requireAllSeen(CopyLocation place) throws IOException {
         List<String> unseen = data.cartridges().all().stream()
                 .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
@@ -195,12 +204,12 @@ public final class TapeLayout implements Layout {
 
             @Override
             public void close() {
-                // the reader is the caller's
+                // The caller owns the reader and closes it.
             }
         };
     }
 
-    /** The index that has the first piece. */
+    /** Returns the size of a copy, under the name of the index that lists its first piece. */
     @Override
     public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
         Copy copy = find(place);

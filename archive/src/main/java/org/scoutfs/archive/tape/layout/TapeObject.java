@@ -17,8 +17,8 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 
 /**
- * A copy on tape, seen as an object: its stored parts one behind the other, then a table that is made of the sums in
- * the indexes. So records, checksums and staging are those of any store.
+ * A copy on tape, seen as an object: its stored parts in order, followed by a table that is built from the checksums in
+ * the indexes. Records, checksums and staging therefore work as in any other store.
  */
 public final class TapeObject {
     private final List<Member> members;
@@ -35,13 +35,13 @@ public final class TapeObject {
         this.table = new ObjectTable(file.inode(), file.dataVersion(), file.sizeBytes(), contentBytes, sums);
     }
 
-    /** For the record of the file. It stays true when the pieces are moved. */
+    /** Returns the location to put into the file's record. It stays valid when the pieces are moved. */
     public CopyLocation place(Address origin) {
         return new CopyLocation(
                 name(), new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), contentBytes));
     }
 
-    /** Where the first piece of a copy was first written; null if it is not on tape. */
+    /** Returns the address where the first piece of a copy was first written, or null if the copy is not on tape. */
     public static @Nullable Address origin(CopyLocation place) {
         CopyLocation.Part part = place.in();
         return part == null || !part.object().startsWith(TapeData.ARCHIVES)
@@ -63,7 +63,7 @@ public final class TapeObject {
         void read(int piece, Member.Part part, MemorySegment to) throws IOException;
     }
 
-    /** As {@link ObjectBytes#read}, of the table or of one whole part. */
+    /** Reads like {@link ObjectBytes#read}, either from the table or exactly one whole part. */
     boolean read(ByteBuffer to, long position, Parts parts) throws IOException {
         if (position < 0 || position + to.remaining() > bytes()) {
             return false;

@@ -9,38 +9,43 @@ import org.scoutfs.tape.cartridge.Member;
 
 /** Reads the contents of tape stores. */
 public interface TapeReader {
-    /** Has no cartridge. */
+    /** A reader without any cartridge. Every read throws {@link OnTapeException}. */
     TapeReader NONE = new TapeReader() {
         @Override
-        public void read(long store, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
+        public void read(long store, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
                 throws IOException {
-            requireLoaded(store, place, piece);
+            requireLoaded(store, location, piece);
         }
 
         @Override
-        public void requireLoaded(long store, CopyLocation place, TapePiece piece) throws IOException {
-            throw new OnTapeException(store, place, piece.address());
+        public void requireLoaded(long store, CopyLocation location, TapePiece piece) throws IOException {
+            throw new OnTapeException(store, location, piece.address());
         }
     };
 
     /**
      * Fills a buffer with one part of a piece.
      *
-     * @param store its id
+     * @param store the id of the store
      * @throws OnTapeException if the piece is on another cartridge
-     * @throws DamagedObjectException if the cartridge does not have these bytes
+     * @throws DamagedObjectException if the part on the cartridge is damaged or missing
      */
-    void read(long store, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to) throws IOException;
+    void read(long store, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
+            throws IOException;
 
     /**
-     * Gives the store the index of an archive that a rebuild has not read.
+     * Reads a tar file that a rebuild has not read yet, and saves its index in the store.
      *
-     * @throws OnTapeException if that is on another cartridge
+     * @throws OnTapeException if the tar file is on another cartridge
      */
-    default void readIndex(long store, CopyLocation place, Address archive) throws IOException {
-        throw new OnTapeException(store, place, archive);
+    default void readIndex(long store, CopyLocation location, Address tarFile) throws IOException {
+        throw new OnTapeException(store, location, tarFile);
     }
 
-    /** @throws OnTapeException if it is known without a read that a piece cannot be had */
-    default void requireLoaded(long store, CopyLocation place, TapePiece piece) throws IOException {}
+    /**
+     * Checks, without reading, that a piece is available.
+     *
+     * @throws OnTapeException if it is known not to be
+     */
+    default void requireLoaded(long store, CopyLocation location, TapePiece piece) throws IOException {}
 }

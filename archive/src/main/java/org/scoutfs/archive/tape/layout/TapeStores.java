@@ -7,7 +7,7 @@ import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 
-/** Reaches what only tape stores have. */
+/** Gives access to the features of an {@link ArchiveStore} that only tape stores have. */
 public final class TapeStores {
     private TapeStores() {}
 
@@ -20,19 +20,19 @@ public final class TapeStores {
         return layout(store).data();
     }
 
-    /** Returns the notes that hold in the present history of the store. */
+    /** Returns prune's notes about unneeded copies, for the store's current history. */
     public static DeadCopies deadCopies(ArchiveStore store) throws IOException {
         return new DeadCopies(store.storage(), store.history());
     }
 
-    /** As {@link ArchiveStore#open(Place)}, with a reader for the contents. */
-    public static StoredObject open(ArchiveStore store, CopyLocation place, TapeReader reader) throws IOException {
-        return store.open(place, at -> layout(store).open(at, reader));
+    /** Opens a copy like {@link ArchiveStore#open(CopyLocation)}, and reads its contents through the given reader. */
+    public static StoredObject open(ArchiveStore store, CopyLocation location, TapeReader reader) throws IOException {
+        return store.open(location, at -> layout(store).open(at, reader));
     }
 
     /**
-     * While this is on, recalls order their copies from the agent that has the lock of the store, as those of a drill
-     * must.
+     * Sets whether recalls order their copies from the agent that holds the store's lock. The recalls of a drill must
+     * do so.
      */
     public static void readThroughOwner(ArchiveStore store, boolean on) {
         layout(store).readThroughOwner(on);
@@ -42,6 +42,6 @@ public final class TapeStores {
         if (store.layout() instanceof TapeLayout layout) {
             return layout;
         }
-        throw new IllegalArgumentException(store.location() + " is no tape store");
+        throw new IllegalArgumentException(store.location() + " is not a tape store");
     }
 }

@@ -1,5 +1,6 @@
 /**
- * A tape store seen as any other store: its copies are objects with tables of checksums, which need a drive to be read.
+ * Makes a tape store look like any other store: its copies appear as objects with tables of checksums, though reading
+ * their contents needs a drive.
  */
 @NullMarked
 package org.scoutfs.archive.tape.layout;

@@ -23,8 +23,8 @@ import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * {@code scoutfs tape verify}: reads whole cartridges, and brings the store's control data in line. Its arguments are
- * barcodes, {@link #ALL}, or {@link #OLDER_THAN} and seconds. Each drive reads one.
+ * The job of {@code scoutfs tape verify}: reads whole cartridges, one in each drive, and updates the store's control
+ * data to match them. Its arguments are barcodes, or {@link #ALL}, or {@link #OLDER_THAN} and a number of seconds.
  */
 public final class CartridgeCheck {
     public static final String KIND = "verify";
@@ -55,12 +55,16 @@ public final class CartridgeCheck {
         Cartridges.forEach(job, job.drives(), barcodes, "verify", check::verify);
         Staging staging = job.staging();
         if (staging != null && job.problems() > 0) {
-            // A cartridge also has copies of files that were removed or changed since.
+            // A cartridge also holds copies of files that have since been removed or changed. Their damage notes are
+            // not needed.
             DamagedCopies.removeObsolete(staging.volume(), job.store());
         }
     }
 
-    /** Those with damaged records, and those with archives that were not verified for so long. */
+    /**
+     * Returns the cartridges to verify: those with damaged records, and those with tar files that were not verified
+     * within the given time.
+     */
     private List<String> due(long ageSeconds) throws IOException {
         store.checkPresent();
         data.forget();
@@ -73,7 +77,7 @@ public final class CartridgeCheck {
     }
 
     private void verify(String barcode) throws IOException {
-        // what is in memory may be gone from the warm place
+        // The cached data may no longer be in the warm place.
         data.forget();
         CartridgeRecord before = data.cartridges().get(barcode);
         before = before == null ? recordAnew(barcode) : before;
@@ -94,11 +98,12 @@ public final class CartridgeCheck {
             CartridgeScan scan = Cartridges.scan(job, turns, label.place(), job::problem);
             scan.run();
             if (scan.end() <= expected && !scan.hasProblems()) {
-                scan.damaged("it ends before tape file " + scan.end() + ", and should have " + expected);
+                scan.damaged(
+                        "it ends before tape file " + scan.end() + ", but its last tape file should be " + expected);
             }
             long files = scan.hasProblems() ? nameDamagedFiles(turns, scan) : 0;
             int errors = before.errors();
-            // a recall may have failed between two turns
+            // The error count is compared, because a recall may have failed between two turns.
             data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
             TapeDamage.removeHealed(job);
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
@@ -109,7 +114,10 @@ public final class CartridgeCheck {
         }
     }
 
-    /** Closed for writing: it may have been, for a reason that went with its record. */
+    /**
+     * Creates a new record from the cartridge's label. The cartridge is closed for writing, because the lost record may
+     * have had a reason to close it.
+     */
     private CartridgeRecord recordAnew(String barcode) throws IOException {
         Label label = CartridgeTurns.labelOf(job.library(), barcode, job::isStopped);
         if (!label.store().equals(data.store())) {
@@ -142,8 +150,8 @@ public final class CartridgeCheck {
             return true;
         });
         for (int number : members.unknown()) {
-            job.problem("cartridge " + turns.label().barcode() + ": which files tape file " + number
-                    + " has is unknown, since the store lacks its index too");
+            job.problem("cartridge " + turns.label().barcode() + ": the contents of tape file " + number
+                    + " are unknown, since the store lacks its index too");
         }
         return names.count();
     }

@@ -9,7 +9,8 @@ import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeStores;
 
 /**
- * {@code scoutfs tape open}, {@code close} and {@code disable}. Their arguments are barcodes. They move no cartridge.
+ * The jobs of {@code scoutfs tape open}, {@code close} and {@code disable}. Their arguments are barcodes. They move no
+ * cartridge.
  */
 public final class CartridgeUse {
     public static final String OPEN = "open";
@@ -60,7 +61,7 @@ public final class CartridgeUse {
         });
     }
 
-    /** No command of these makes a suspect cartridge a trusted one. */
+    /** Returns the record after one of these commands. None of them turns a suspect cartridge into a trusted one. */
     private static CartridgeRecord after(CartridgeRecord record, State wanted) {
         if (wanted == State.DISABLED) {
             return (record.state() == State.SUSPECT && record.errors() == 0 ? record.failed("it was suspect") : record)

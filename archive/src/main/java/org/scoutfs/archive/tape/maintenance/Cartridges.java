@@ -19,11 +19,14 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.TarLocation;
 import org.scoutfs.tape.library.Mount;
 
-/** How the jobs of this package get at the cartridges of their store. */
+/** Helpers that the jobs of this package use to reach the cartridges of their store. */
 final class Cartridges {
     private Cartridges() {}
 
-    /** One that fails is a problem of the job, and does not keep the others from their turns. */
+    /**
+     * Runs a step for each cartridge. A failure is reported as a problem of the job, and the other cartridges are still
+     * processed.
+     */
     static void forEach(JobContext job, int together, List<String> barcodes, String what, DriveWork.Step step)
             throws IOException {
         DriveWork.forEach(job.host(), together, barcodes, barcode -> {
@@ -44,26 +47,26 @@ final class Cartridges {
         CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(barcode);
         if (record == null) {
             throw new BadArgumentException("the store has no sound record of the cartridge " + barcode
-                    + "; if it is one of its own, 'scoutfs tape verify' makes that anew");
+                    + "; if the cartridge belongs to this store, 'scoutfs tape verify' recreates the record");
         }
         return record;
     }
 
-    /** As it is now. */
+    /** Returns the current record of a label, and throws if the cartridge was relabelled or retired. */
     static CartridgeRecord record(JobContext job, Label label) throws IOException {
         CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(label.barcode());
         if (record == null || !record.label().equals(label)) {
-            throw new IOException("the cartridge " + label.barcode() + " was labelled anew or retired meanwhile");
+            throw new IOException("the cartridge " + label.barcode() + " was relabelled or retired meanwhile");
         }
         return record;
     }
 
     /**
-     * If the cartridge of a record has a later label, the warm place has gone back in time. This then records that
-     * label and its archives.
+     * Checks whether a cartridge has a later label than its record, which means that the warm place has gone back in
+     * time. If so, records that label and its tar files.
      *
-     * @param evenIfEmpty an empty one may instead be that of a repack that was killed
-     * @return whether it has replaced the record
+     * @param evenIfEmpty whether to accept an empty cartridge too, although a killed repack may have relabelled it
+     * @return whether the record was replaced
      */
     static boolean adoptLaterLabel(JobContext job, CartridgeTurns known, boolean evenIfEmpty) throws IOException {
         Label old = known.label();
@@ -79,7 +82,7 @@ final class Cartridges {
                 mount.failed(e);
                 throw e;
             }
-            // The scan meets it again, and finds out whose fault it is.
+            // The scan will get this error again, and decide whether the drive or the cartridge is at fault.
             return false;
         }
         known.close();

@@ -16,9 +16,15 @@ import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.SourceFile;
 
-/** Finds in the catalogs where the other stores have versions that no file of the volume has any more. One thread. */
+/**
+ * Searches the catalogs for copies in other stores of data versions that no file of the volume has any more. Not
+ * thread-safe.
+ */
 final class EarlierCopies {
-    /** So many versions are searched for in one repack, which bounds the memory. The next one goes on. */
+    /**
+     * The maximum number of data versions that one repack searches for, to limit memory use. The next repack searches
+     * for the rest.
+     */
     private static final int MAX_VERSIONS = 500_000;
 
     private final StoreSet stores;
@@ -33,7 +39,10 @@ final class EarlierCopies {
         this.own = own;
     }
 
-    /** Returns none, and notes it for the next search, if it was not searched for yet. */
+    /**
+     * Returns the copies that were found for a file. If the file was not searched for yet, returns none and includes it
+     * in the next {@link #search}.
+     */
     List<Copy> of(SourceFile file) {
         Version version = new Version(file.inode(), file.dataVersion(), file.sizeBytes());
         if (!found.containsKey(version) && found.size() + wanted.size() < MAX_VERSIONS) {
@@ -42,7 +51,10 @@ final class EarlierCopies {
         return List.copyOf(found.getOrDefault(version, Set.of()));
     }
 
-    /** Reads the catalogs for all that was noted. Returns whether it has found any copy. */
+    /**
+     * Reads the catalogs to find copies of all files that were asked for since the last search. Returns whether it
+     * found any.
+     */
     boolean search() throws IOException {
         if (wanted.isEmpty() || stores.all().size() == 1) {
             return false;

@@ -5,7 +5,10 @@ import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.tape.cartridge.SourceFile;
 
-/** Reports the files of members, by the paths that they had when they were written. One thread. */
+/**
+ * Reports the files of members as problems of a job, by the paths that they had when they were written. Not
+ * thread-safe.
+ */
 final class FileNames {
     private final JobContext job;
     private @Nullable SourceFile last;
@@ -15,7 +18,7 @@ final class FileNames {
         this.job = job;
     }
 
-    /** Pieces of one file that follow each other get one line. */
+    /** Reports the file of a piece. Consecutive pieces of the same file produce only one line. */
     void add(TapePiece piece, String what) {
         SourceFile file = piece.member().file();
         if (!file.equals(last)) {

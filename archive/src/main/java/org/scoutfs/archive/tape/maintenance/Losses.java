@@ -7,14 +7,14 @@ import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeStores;
 
-/** {@code scoutfs tape lose}. Its arguments are barcodes. It moves no cartridge. */
+/** The job of {@code scoutfs tape lose}. Its arguments are barcodes. It moves no cartridge. */
 public final class Losses {
     public static final String LOSE = "lose";
     public static final String UNDO = "undo-lose";
 
     private Losses() {}
 
-    /** From now on the copies on a cartridge count as damaged. */
+    /** Declares cartridges lost. From now on the copies on them count as damaged. */
     public static void lose(JobContext job) throws IOException {
         Cartridges.forEach(job, 1, Barcodes.resolve(job, job.arguments()), "give up", barcode -> lose(job, barcode));
     }
@@ -31,7 +31,9 @@ public final class Losses {
                 barcode + " is lost; 'scoutfs tape repack' makes its copies anew from the other stores and the volume");
     }
 
-    /** Nothing is known of what has happened to it meanwhile, so it is suspect. */
+    /**
+     * Takes back the loss of a cartridge. It becomes suspect, because nobody knows what has happened to it meanwhile.
+     */
     private static void undo(JobContext job, String barcode) throws IOException {
         CartridgeRecord before = Cartridges.record(job, barcode);
         TapeStores.data(job.store()).cartridges().change(before.label(), CartridgeRecord::found);

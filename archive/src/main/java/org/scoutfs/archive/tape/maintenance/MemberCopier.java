@@ -35,12 +35,18 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.library.AbsentException;
 
-/** Gives the needed members of one cartridge copies on others. What it cannot read stays without one. One thread. */
+/**
+ * Copies the needed members of one cartridge to other cartridges. Members that cannot be read are left without a copy.
+ * Not thread-safe.
+ */
 final class MemberCopier {
-    /** In a row, with no archive confirmed in between. Enough to pass a bad cartridge and try the next. */
+    /**
+     * The limit for consecutive failures with no tar file confirmed in between. It is high enough to get past a bad
+     * cartridge and try the next.
+     */
     private static final int MAX_FAILURES = 6;
 
-    /** After so many the cartridge is not read any further. */
+    /** The number of damaged members after which the cartridge is not read any further. */
     private static final int MAX_DAMAGED = 100_000;
 
     private static final int MAX_AWAITED = 100_000;
@@ -48,7 +54,7 @@ final class MemberCopier {
     private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_POLL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** The slowest restores from cold storage take two days. */
+    /** How long to wait for other copies without any progress. The slowest restores from cold storage take two days. */
     private static final long TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(3);
 
     private final JobContext job;
@@ -58,7 +64,9 @@ final class MemberCopier {
     private final MemorySegment buffer = Arena.ofAuto().allocate(ArchiveStore.PART_BYTES, VolumeFile.BLOCK);
     private final Set<Address> damaged = new HashSet<>();
 
-    /** Files that this pass waits for, and those that the agent could not stage. */
+    /**
+     * The inode numbers of the files that this pass waits for. The next field has those that the agent could not stage.
+     */
     private final Set<Long> awaited = new HashSet<>();
 
     private final Set<Long> givenUp = new HashSet<>();
@@ -68,7 +76,7 @@ final class MemberCopier {
     /** Copies one member, if it can. */
     @FunctionalInterface
     private interface Step {
-        /** @return whether to go on */
+        /** @return whether to continue with the next member */
         boolean copy(TapePiece piece, CartridgeWriter writer) throws IOException;
     }
 
@@ -84,17 +92,17 @@ final class MemberCopier {
         this.destinations = destinations;
     }
 
-    /** Of the members that were confirmed. */
+    /** Returns the total size of the copied members that were confirmed. */
     long bytes() {
         return bytes;
     }
 
-    /** With two drives, in the order of the tape. */
+    /** Copies the members from the source cartridge, in tape order. Needs two drives. */
     void fromCartridge() throws IOException {
         try (CartridgeTurns source = Cartridges.turns(job, label)) {
             pass(source, (piece, writer) -> {
                 if (!damaged.contains(piece.address())) {
-                    // loads both
+                    // Loads the destination and the source together.
                     writer.cartridge();
                     IOException why = PieceContents.copy(
                             piece, (part, to) -> source.reader().read(piece, part, to), buffer, writer);
@@ -109,7 +117,10 @@ final class MemberCopier {
         }
     }
 
-    /** From the volume and the other stores. It has no drive while it waits: recalls may need that. */
+    /**
+     * Copies the remaining members from the volume and the other stores. Holds no drive while it waits, because recalls
+     * may need the drive.
+     */
     void fromElsewhere(Staging staging) throws IOException {
         HostClock clock = job.host().clock();
         long since = clock.nanoTime();
@@ -130,7 +141,7 @@ final class MemberCopier {
             }
             String files = Counted.of(awaited.size(), "file") + " from other tapes or cold storage";
             if (clock.nanoTime() - since >= TIMEOUT_NANOS) {
-                throw new IOException(files + " did not come: see 'scoutfs status', and repeat this");
+                throw new IOException(files + " did not arrive in time: see 'scoutfs status', and repeat the command");
             }
             job.progress(label.barcode() + ": waiting for " + files);
             pause(pause);
@@ -164,10 +175,14 @@ final class MemberCopier {
         }
     }
 
-    /** Gives a destination the catalog with all its states. @return the archives that it has written */
+    /**
+     * Writes the catalog with all its kept states to a destination cartridge.
+     *
+     * @return the tar files that were written
+     */
     List<Address> catalog() throws IOException {
         List<Address> written = new ArrayList<>();
-        write(null, (to, archive) -> written.add(Address.of(to, archive.place(), 0)), writer -> {
+        write(null, (to, tarFile) -> written.add(Address.of(to, tarFile.place(), 0)), writer -> {
             written.clear();
             new CatalogOnTape(job.store(), job.host()).writeAllStates(writer, job::isStopped);
         });
@@ -177,7 +192,7 @@ final class MemberCopier {
         return written;
     }
 
-    /** Goes through the members that lack a copy. */
+    /** Runs a step for each member that has no copy yet. */
     private void pass(@Nullable CartridgeTurns source, Step step) throws IOException {
         write(
                 source,
@@ -186,7 +201,10 @@ final class MemberCopier {
                         (piece, copy) -> !job.isStopped() && (copy != null || step.copy(piece, writer))));
     }
 
-    /** After a failure of a drive or a destination it begins again. */
+    /**
+     * Runs some writing with a new writer and confirms it. Starts again after a failure of a drive or of a destination
+     * cartridge.
+     */
     private void write(@Nullable CartridgeTurns source, CartridgeWriter.Listener listener, Writing writing)
             throws IOException {
         for (int failures = 0; ; ) {
@@ -224,8 +242,8 @@ final class MemberCopier {
         }
     }
 
-    private void confirmed(Label to, TarFile archive) {
-        for (Member member : archive.members()) {
+    private void confirmed(Label to, TarFile tarFile) {
+        for (Member member : tarFile.members()) {
             confirmed += member.isVoid() ? 0 : 1;
             bytes += member.storedBytes();
         }

@@ -20,7 +20,9 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TarFile;
 
-/** The members of a cartridge that prune has not noted as dead, and their copies on other cartridges. One thread. */
+/**
+ * The members of a cartridge that prune has not noted as dead, and their copies on other cartridges. Not thread-safe.
+ */
 final class NeededMembers {
     private final JobContext job;
     private final TapeData data;
@@ -28,17 +30,17 @@ final class NeededMembers {
     private final Predicate<String> destinations;
     private final SortedSet<Integer> unknown = new TreeSet<>();
 
-    /** Receives members in the order of the tape. */
+    /** Receives members in tape order. */
     @FunctionalInterface
     interface Visitor {
         /**
-         * @param copy of the same bytes, on a destination that is not suspect; null if there is none
-         * @return whether to go on
+         * @param copy a member with the same bytes on a destination that is not suspect; null if there is none
+         * @return whether to continue
          */
         boolean visit(TapePiece piece, @Nullable TapePiece copy) throws IOException;
     }
 
-    /** @param destinations the barcodes on which copies count */
+    /** @param destinations selects the cartridges on which a copy counts */
     NeededMembers(JobContext job, Label label, Predicate<String> destinations) {
         this.job = job;
         this.data = TapeStores.data(job.store());
@@ -46,12 +48,16 @@ final class NeededMembers {
         this.destinations = destinations;
     }
 
-    /** @return false if the visitor has ended it */
+    /**
+     * Visits all needed members.
+     *
+     * @return false if the visitor stopped early
+     */
     boolean forEach(Visitor visitor) throws IOException {
         return forEach(_ -> true, visitor);
     }
 
-    /** In some tape files. */
+    /** Visits the needed members in the selected tape files. */
     boolean forEach(IntPredicate tapeFiles, Visitor visitor) throws IOException {
         DeadCopies notes = TapeStores.deadCopies(job.store());
         unknown.clear();
@@ -61,23 +67,23 @@ final class NeededMembers {
             if (!tapeFiles.test(number)) {
                 continue;
             }
-            TarFile archive = data.archive(label, number);
-            if (archive == null) {
+            TarFile tarFile = data.archive(label, number);
+            if (tarFile == null) {
                 job.store().checkPresent();
                 unknown.add(number);
-            } else if (!visit(archive, notes, visitor)) {
+            } else if (!visit(tarFile, notes, visitor)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean visit(TarFile archive, DeadCopies notes, Visitor visitor) throws IOException {
-        Set<Long> dead = notes.of(Address.of(label, archive.place(), 0).archive());
-        for (Member member : archive.members()) {
+    private boolean visit(TarFile tarFile, DeadCopies notes, Visitor visitor) throws IOException {
+        Set<Long> dead = notes.of(Address.of(label, tarFile.place(), 0).archive());
+        for (Member member : tarFile.members()) {
             if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && !dead.contains(member.offset())) {
                 TapePiece piece =
-                        new TapePiece(Address.of(label, archive.place(), member.offset()), archive.place(), member);
+                        new TapePiece(Address.of(label, tarFile.place(), member.offset()), tarFile.place(), member);
                 if (!visitor.visit(piece, copyOf(piece))) {
                     return false;
                 }
@@ -110,17 +116,17 @@ final class NeededMembers {
         return forEach((_, copy) -> copy != null);
     }
 
-    /** The tape files without an index that the last pass has met. */
+    /** Returns the numbers of the tape files for which the last pass found no index. */
     SortedSet<Integer> unknown() {
         return unknown;
     }
 
-    /** Whether the cartridge has a file of the catalog. These are not copied. */
+    /** Returns whether the cartridge holds a file of the catalog. Such files are not copied like other members. */
     boolean hasCatalog() throws IOException {
         for (int number = data.lastArchive(Cartridges.record(job, label)); number > 0; number--) {
-            TarFile archive = data.archive(label, number);
-            if (archive != null
-                    && archive.members().stream()
+            TarFile tarFile = data.archive(label, number);
+            if (tarFile != null
+                    && tarFile.members().stream()
                             .anyMatch(member -> member.file().kind() == SourceFile.Kind.CATALOG)) {
                 return true;
             }

@@ -26,8 +26,9 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
 
 /**
- * Finds the parts of one member without its cartridge: in the file if that is online, else in the other stores, by the
- * records of the file or of the catalogs. Only the member's sums decide whether bytes are the right ones. One thread.
+ * Reads the parts of one member without its cartridge: from the file if it is online, otherwise from the other stores,
+ * using the records in the file or in the catalogs. Only the member's checksums decide whether the bytes are the right
+ * ones. Not thread-safe.
  */
 final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private static final String NO_COPY = "no other store has a sound copy";
@@ -50,8 +51,10 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     }
 
     /**
-     * @throws OnTapeException if staging the file would bring the part
-     * @throws ColdObjectException after it has ordered a restore
+     * Reads one part from any source that has it.
+     *
+     * @throws OnTapeException if staging the file would provide the part
+     * @throws ColdObjectException if a restore was ordered and must be waited for
      * @throws ObjectException if there is no sound copy
      */
     @Override
@@ -67,7 +70,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
                 former = former != null ? former : staging.stores().read(copies, CopyAccess.EARLIER);
                 readFrom(former, part, to);
             } catch (UnloadedException ordered) {
-                // Staging would not bring it.
+                // Staging the file would not fetch this earlier copy.
                 throw new ColdObjectException(ordered.name(), 0, 0);
             }
         }
@@ -95,7 +98,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
             }
         } catch (FsException e) {
             if (!staging.volume().isAlive()) {
-                throw new IOException("the volume fails: " + Failures.line(e), e);
+                throw new IOException("the volume has failed: " + Failures.line(e), e);
             }
             throw new DamagedObjectException(Failures.line(e));
         }
@@ -104,7 +107,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private VolumeFile open() throws FsException, IOException {
         if (file == null) {
             VolumeIndexes indexes = staging.volume().indexes();
-            // In another history the number may be that of a FIFO, whose opening would wait.
+            // In another history the inode number may belong to a FIFO, and opening that would block.
             if (indexes == null
                     || indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
@@ -133,7 +136,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
         try {
             readFrom(elsewhere(open), part, to);
         } catch (UnloadedException e) {
-            // Another tape store is reached by staging, which leaves online blocks as they are.
+            // Another tape store can only be read by staging, which does not replace online blocks.
             throw offline ? e : new DamagedObjectException(NO_COPY);
         }
     }

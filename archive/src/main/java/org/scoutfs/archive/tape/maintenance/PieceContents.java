@@ -9,14 +9,14 @@ import org.scoutfs.tape.cartridge.Contents;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.Transfer;
 
-/** The bytes of a member, a part at a time. One thread. */
+/** Supplies the bytes of a member to a writer, one part at a time. Not thread-safe. */
 final class PieceContents implements Contents {
     private final Member member;
     private final Parts parts;
     private final MemorySegment buffer;
     private int index = -1;
 
-    /** Fills the beginning of a buffer with a part whose sum it has compared. */
+    /** Reads a part into the start of a buffer, and verifies its checksum. */
     @FunctionalInterface
     interface Parts {
         void read(Member.Part part, MemorySegment to) throws IOException;
@@ -29,10 +29,10 @@ final class PieceContents implements Contents {
     }
 
     /**
-     * Adds a copy of a piece to a writer. Its first part is read before that, so that most failures leave no void
-     * member.
+     * Adds a copy of a piece to a writer. The first part is read beforehand, so that most failures leave no void member
+     * on tape.
      *
-     * @return why the bytes could not be read; null if the copy is on its way
+     * @return why the bytes could not be read, or null if the copy was added
      * @throws IOException if the writer fails
      */
     static @Nullable IOException copy(TapePiece piece, Parts parts, MemorySegment buffer, CartridgeWriter writer)
@@ -53,7 +53,7 @@ final class PieceContents implements Contents {
         parts.read(member.parts().get(++index), buffer);
     }
 
-    /** It is asked for the stored parts, in order. */
+    /** Reads from the current or the next part. The caller must ask for the stored parts in order. */
     @Override
     public int read(long offset, MemorySegment into) throws IOException {
         if (member.parts().get(index).number() != offset / member.partBytes()) {
@@ -67,6 +67,6 @@ final class PieceContents implements Contents {
 
     @Override
     public void checkUnchanged() {
-        // each part had its sum
+        // Nothing to check: each part has matched its checksum.
     }
 }

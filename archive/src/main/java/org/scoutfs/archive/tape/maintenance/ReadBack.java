@@ -24,8 +24,8 @@ import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.TarFile;
 
 /**
- * Reads the archives that have the copies of one cartridge's members. That takes hours, so those that were read are
- * noted in {@code tape/read-back/BARCODE} for a run that is repeated. One thread.
+ * Verifies the tar files that hold the new copies of one cartridge's members. This takes hours, so the verified tar
+ * files are noted in {@code tape/read-back/BARCODE}, and a repeated run skips them. Not thread-safe.
  */
 final class ReadBack {
     private static final String PREFIX = "tape/read-back/";
@@ -46,7 +46,7 @@ final class ReadBack {
                 read.addAll(List.of(note.text("archives").split(" ", -1)));
             }
         } catch (NoSuchFileException | IllegalArgumentException e) {
-            // all are read
+            // Without a valid note, all tar files are read.
         }
     }
 
@@ -59,8 +59,10 @@ final class ReadBack {
     }
 
     /**
-     * @param catalog further archives
-     * @return false if a destination has turned out damaged; it is suspect then, and its copies do not count
+     * Verifies the tar files that have not been read back yet.
+     *
+     * @param catalog the tar files with the catalog, which are verified too
+     * @return false if a destination is damaged; it is then suspect, and its copies do not count
      */
     boolean run(NeededMembers members, List<Address> catalog) throws IOException {
         Map<String, SortedSet<Integer>> unread = new TreeMap<>();
@@ -93,16 +95,16 @@ final class ReadBack {
     }
 
     private void read(CartridgeTurns turns, int number) throws IOException {
-        TarFile archive = data.archive(turns.label(), number);
-        if (archive == null) {
+        TarFile tarFile = data.archive(turns.label(), number);
+        if (tarFile == null) {
             return;
         }
         MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
-        for (Member member : archive.members()) {
-            Address address = Address.of(turns.label(), archive.place(), member.offset());
-            turns.check(new TapePiece(address, archive.place(), member), buffer);
+        for (Member member : tarFile.members()) {
+            Address address = Address.of(turns.label(), tarFile.place(), member.offset());
+            turns.check(new TapePiece(address, tarFile.place(), member), buffer);
         }
-        read.add(Address.of(turns.label(), archive.place(), 0).archive());
+        read.add(Address.of(turns.label(), tarFile.place(), 0).archive());
         if (read.size() % NOTED_TOGETHER == 0) {
             save();
         }

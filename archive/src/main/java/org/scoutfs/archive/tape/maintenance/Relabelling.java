@@ -8,11 +8,14 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.RefusedException;
 import org.scoutfs.tape.library.Mount;
 
-/** Erases an emptied cartridge by giving it a new label. An earlier run may have been killed half way. */
+/** Erases an emptied cartridge by giving it a new label. Copes with an earlier run that was killed halfway. */
 final class Relabelling {
     private Relabelling() {}
 
-    /** Whether the cartridge has a later label with nothing behind it, or a part of one. */
+    /**
+     * Returns whether the cartridge is already erased: it has a later label with nothing after it, a partly written
+     * label, or is blank.
+     */
     static boolean isErased(Mount mount, Label old) {
         try {
             Cartridge found = Cartridge.open(mount.drive(), old.store());
@@ -22,7 +25,11 @@ final class Relabelling {
         }
     }
 
-    /** @return the label that it has now */
+    /**
+     * Relabels the cartridge.
+     *
+     * @return the label that the cartridge has now
+     */
     static Label run(JobContext job, Mount mount, Label old) throws IOException {
         int blockBytes = job.libraries().settings(job.store()).blockBytes();
         Label next = Label.create(job.host(), old.store(), old.barcode(), blockBytes);
@@ -31,7 +38,8 @@ final class Relabelling {
         } catch (IOException e) {
             mount.failed(e);
             throw new IOException(
-                    "it is emptied, but was not labelled anew; repeat this, or add --retire: " + Reason.of(e), e);
+                    "it is emptied, but was not labelled anew; repeat the command, or add --retire: " + Reason.of(e),
+                    e);
         }
     }
 
@@ -46,7 +54,8 @@ final class Relabelling {
             return Cartridge.label(mount.drive(), next);
         }
         if (isSuccessor(found.label(), old)) {
-            // Not erased again: if the warm place has gone back in time, it has archives, which the writer records.
+            // It is not erased again. If the warm place has gone back in time, the cartridge holds tar files, which the
+            // writer will record.
             return found;
         }
         if (!found.label().equals(old)) {

@@ -26,21 +26,25 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.library.Mount;
 
 /**
- * {@code scoutfs tape repack}: moves what is needed off cartridges, and frees or retires them. Its arguments are their
- * barcodes, and those below. Each pair of drives empties one.
+ * The job of {@code scoutfs tape repack}: copies the needed files of cartridges to other cartridges, and then erases or
+ * retires the sources. Its arguments are the barcodes of the sources, {@link #TO} and {@link #RETIRE}. Each pair of
+ * drives works on one source.
  */
 public final class Repack {
     public static final String KIND = "repack";
 
-    /** Before the barcode of a destination, in which {@code *} stands for any characters. Without it, all are. */
+    /**
+     * The prefix of an argument that names a destination barcode, in which {@code *} stands for any characters. Without
+     * such an argument, any cartridge can be a destination.
+     */
     public static final String TO = "--to=";
 
-    /** Sound sources are forgotten too, instead of being used again. */
+    /** The argument that retires sound sources too, instead of erasing them for reuse. */
     public static final String RETIRE = "--retire";
 
     private static final String LOCK = "repack-lock";
 
-    /** So often a destination may turn out damaged. */
+    /** The maximum number of times that a source is copied because a destination turned out to be damaged. */
     private static final int MAX_ROUNDS = 3;
 
     private final JobContext job;
@@ -50,7 +54,7 @@ public final class Repack {
     private final List<String> to;
     private final boolean retire;
 
-    /** By the barcode of a source, the archives with the catalog that replaces its own. */
+    /** For the barcode of each source, the tar files with the copy of the catalog that replaces the source's copies. */
     private final Map<String, List<Address>> catalogs = new ConcurrentHashMap<>();
 
     private Repack(JobContext job, List<String> to, boolean retire) {
@@ -87,14 +91,18 @@ public final class Repack {
         Set<String> occupied = ConcurrentHashMap.newKeySet();
         occupied.addAll(sources);
         Cartridges.forEach(job, Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
-            // A source that is free takes the copies of the next.
+            // Once a source is free, it can be a destination for the next ones.
             if (repack(barcode, allowed.and(other -> !occupied.contains(other)))) {
                 occupied.remove(barcode);
             }
         });
     }
 
-    /** @return whether it is free or retired */
+    /**
+     * Repacks one cartridge.
+     *
+     * @return whether the cartridge is now free or retired
+     */
     private boolean repack(String barcode, Predicate<String> destinations) throws IOException {
         data.forget();
         if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
@@ -102,7 +110,7 @@ public final class Repack {
         }
         CartridgeRecord before = Cartridges.record(job, barcode);
         if (before.state() == State.UNSEEN) {
-            throw new IOException("what it has is not known: run 'scoutfs tape rebuild' first");
+            throw new IOException("its contents are not known: run 'scoutfs tape rebuild' first");
         }
 
         if (!retire && isFree(before)) {
@@ -134,15 +142,21 @@ public final class Repack {
         return finish(barcode, ": " + copied + giveUp(label, members, readBack));
     }
 
-    /** The copies of its former contents may be on cartridges whose records are just as old. */
+    /**
+     * Throws if the cartridge has a later label than its record. The copies of its former contents may then be on
+     * cartridges whose records are out of date too.
+     */
     private void requireKnownLabel(CartridgeTurns turns) throws IOException {
         if (Cartridges.adoptLaterLabel(job, turns, false)) {
-            throw new IOException(
-                    "it has other contents than the warm place knew; repeat this after 'scoutfs tape rebuild --all'");
+            throw new IOException("it has other contents than the warm place has recorded; repeat the command after"
+                    + " 'scoutfs tape rebuild --all'");
         }
     }
 
-    /** The warm place may have gone back in time, so the cartridge is asked too. */
+    /**
+     * Returns whether a cartridge is open and empty. The cartridge itself is read too, because the warm place may have
+     * gone back in time.
+     */
     private boolean isFree(CartridgeRecord record) throws IOException {
         if (record.state() != State.OPEN || data.lastArchive(record) > 0) {
             return false;
@@ -154,7 +168,7 @@ public final class Repack {
         return Cartridges.record(job, record.label()).equals(record);
     }
 
-    /** Before anything is changed. */
+    /** Checks, before anything is changed, that there are enough drives and a destination cartridge. */
     private void requireMeans(boolean twoDrives, Predicate<String> destinations) throws IOException {
         if (twoDrives && job.library().drives() < 2) {
             throw new IOException("copying from one cartridge to another needs two tape drives in service");
@@ -166,7 +180,10 @@ public final class Repack {
         }
     }
 
-    /** The writer checks the record when it has the cartridge. It may have been killed before it recorded archives. */
+    /**
+     * Closes a source for writing, while it is mounted, because a writer checks the record once it has the cartridge.
+     * Also records the tar files that a killed writer may have left unrecorded.
+     */
     private void close(Label label) throws IOException {
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             requireKnownLabel(turns);
@@ -175,13 +192,17 @@ public final class Repack {
             if (!Relabelling.isErased(mount, label)) {
                 Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
                         .run();
-                // The scan may have gone to another drive, and that may have been the first to read the label.
+                // The scan may have moved to another drive, which may have been the first that could read the label.
                 requireKnownLabel(turns);
             }
         }
     }
 
-    /** @return false if copies have to be made again */
+    /**
+     * Copies the needed members and the catalog, and reads the copies back.
+     *
+     * @return false if copies have to be made again
+     */
     private boolean copy(String barcode, MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
             throws IOException {
         if (!lost) {
@@ -196,13 +217,16 @@ public final class Repack {
         return readBack.run(members, catalog);
     }
 
-    /** Names what keeps the cartridge from being given up. */
+    /**
+     * Returns whether every needed member has a copy that was read back. If not, reports what keeps the cartridge from
+     * being erased or retired.
+     */
     private boolean isEmptied(Label label, NeededMembers members, ReadBack readBack) throws IOException {
-        for (Address archive : catalogs.getOrDefault(label.barcode(), List.of())) {
-            CartridgeRecord cartridge = data.cartridgeOf(archive);
+        for (Address tarFile : catalogs.getOrDefault(label.barcode(), List.of())) {
+            CartridgeRecord cartridge = data.cartridgeOf(tarFile);
             if (cartridge == null || !cartridge.isTrusted()) {
-                throw new IOException(
-                        "its catalog went to " + archive.barcode() + ", which is suspect now; repeat this");
+                throw new IOException("its copy of the catalog was written to " + tarFile.barcode()
+                        + ", which is suspect now; repeat the command");
             }
         }
         FileNames names = new FileNames(job);
@@ -216,9 +240,9 @@ public final class Repack {
             job.problem(label.barcode() + ": " + Counted.of(names.count(), "file")
                     + " left; what was copied no longer depends on it. "
                     + (job.staging() == null
-                            ? "Repeat this while the agent runs, which reaches the volume and the other stores"
+                            ? "Repeat this while the agent runs, because it can read the volume and the other stores"
                             : "Repeat this when another copy can be read. A file that is replaced or removed"
-                                    + " stops counting with 'scoutfs archive prune'"));
+                                    + " is no longer needed once 'scoutfs archive prune' has dropped its copy"));
         }
         if (!members.unknown().isEmpty()) {
             job.problem(label.barcode() + ": the store lacks the index of tape file "
@@ -242,16 +266,20 @@ public final class Repack {
         }
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             Mount mount = turns.mount();
-            // While it waited for the drive, a destination may have become suspect.
+            // A destination may have become suspect during the wait for the drive.
             if (!isEmptied(label, members, readBack)) {
-                throw new IOException("its copies have changed meanwhile; repeat this");
+                throw new IOException("its copies have changed meanwhile; repeat the command");
             }
             data.cartridges().put(CartridgeRecord.of(Relabelling.run(job, mount, label)));
         }
         return "is free";
     }
 
-    /** @param what follows the barcode in the last line */
+    /**
+     * Removes the control data of the cartridge's former contents, and prints the result.
+     *
+     * @param what the text that follows the barcode in the result line
+     */
     private boolean finish(String barcode, String what) throws IOException {
         data.removeFormerArchives(barcode);
         ReadBack.forget(store, barcode);

@@ -19,11 +19,17 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.SourceFile;
 
-/** Keeps the notes of damaged copies true when cartridges change. The records of their files do not. */
+/**
+ * Keeps the store's notes about damaged copies up to date when cartridges change. The records of the files do not
+ * change in that case.
+ */
 final class TapeDamage {
     private TapeDamage() {}
 
-    /** Notes the copy of a piece that cannot be read, unless it is read elsewhere or a later version has a note. */
+    /**
+     * Notes the copy that an unreadable piece belongs to as damaged, unless the piece is now read from another address,
+     * or a later data version already has a note.
+     */
     static void note(ArchiveStore store, TapePiece piece, DamagedObjectException why) throws IOException {
         Address origin = Objects.requireNonNullElse(piece.member().origin(), piece.address());
         List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
@@ -33,11 +39,11 @@ final class TapeDamage {
         SourceFile file = piece.member().file();
         CopyLocation other = place(store.damage().get(file.inode()));
         if (other == null || other.name().version() <= file.dataVersion()) {
-            CopyLocation place =
+            CopyLocation location =
                     new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
             store.damage()
                     .add(new DamageNotes.Note(
-                            file.inode(), place.toString(), "/" + file.path() + ": " + why.getMessage()));
+                            file.inode(), location.toString(), "/" + file.path() + ": " + why.getMessage()));
         }
     }
 
@@ -47,13 +53,16 @@ final class TapeDamage {
         return name == null ? null : new CopyLocation(name, CopyLocation.Part.parse(words[1]));
     }
 
-    /** Removes the notes of copies that are on sound cartridges now, and with a volume the marks of their files. */
+    /**
+     * Removes the damage notes of copies that are now on sound cartridges. If a volume is mounted, also removes the
+     * marks of their files.
+     */
     static void removeHealed(JobContext job) throws IOException {
         ArchiveStore store = job.store();
         Staging staging = job.staging();
         for (long ino : store.damage().inos()) {
-            CopyLocation place = place(store.damage().get(ino));
-            if (place == null || !isTrusted(store, place)) {
+            CopyLocation location = place(store.damage().get(ino));
+            if (location == null || !isTrusted(store, location)) {
                 continue;
             }
             if (staging == null) {
@@ -64,9 +73,9 @@ final class TapeDamage {
         }
     }
 
-    private static boolean isTrusted(ArchiveStore store, CopyLocation place) throws IOException {
+    private static boolean isTrusted(ArchiveStore store, CopyLocation location) throws IOException {
         try {
-            store.requireTrusted(place);
+            store.requireTrusted(location);
             return true;
         } catch (ObjectException e) {
             return false;

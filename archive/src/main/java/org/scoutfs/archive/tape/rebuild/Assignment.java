@@ -16,16 +16,17 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.error.Counted;
 
-/** Which store of a library each place is to have. */
+/** Decides which of the stores in a library is rebuilt into which place. */
 public final class Assignment {
     private static final int SHOWN_BARCODES = 5;
 
     private Assignment() {}
 
     /**
-     * Begins the places that are empty. Labels are read only if there is such a place, and no ids are given.
+     * Returns a warm place for each storage, and reserves each empty one for a store. Reads labels only if a place is
+     * empty and no ids are given.
      *
-     * @param ids none, or one for each place
+     * @param ids empty, or one store id for each place
      */
     public static List<WarmPlace> of(List<ObjectStorage> storages, List<String> ids, Rebuild rebuild)
             throws IOException {
@@ -40,7 +41,8 @@ public final class Assignment {
                         + ids.get(i) + ": take an empty place");
             }
             if (id != null && !taken.add(id)) {
-                throw new PlaceInUseException("two places for the store " + id + ": name one for each store");
+                throw new PlaceInUseException(
+                        "two places were given for the store " + id + ": name one for each store");
             }
             if (place == null && id != null) {
                 free.add(id);
@@ -63,7 +65,7 @@ public final class Assignment {
         return places;
     }
 
-    /** The first few in brackets: people know a store by its barcodes, not by its id. */
+    /** Returns the first few barcodes in parentheses, because people know a store by its barcodes, not by its id. */
     static String some(Collection<String> barcodes) {
         return "(" + barcodes.stream().sorted().limit(SHOWN_BARCODES).collect(Collectors.joining(" "))
                 + (barcodes.size() > SHOWN_BARCODES ? " and " + (barcodes.size() - SHOWN_BARCODES) + " more)" : ")");

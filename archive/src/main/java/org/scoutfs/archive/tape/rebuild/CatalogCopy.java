@@ -16,15 +16,15 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.StoreHistory;
 
 /**
- * A copy of the catalog whose {@link CopyFile}s were read from tape. They are kept below {@link #FOLDER}, since its
- * cartridge may have left the drive when the next one is read.
+ * A copy of the catalog whose {@link CopyFile}s were read from tape. The files are kept below {@link #FOLDER}, because
+ * their cartridge may have left the drive by the time the next copy is read.
  *
- * @param begins as {@link StoreHistory#begins}
+ * @param begins see {@link StoreHistory#begins}
  */
 record CatalogCopy(String directory, StateObjects objects, List<Integer> begins) {
     static final String FOLDER = "tape/rebuild/copies/";
 
-    /** The directories of all that were begun, the newest first. */
+    /** Returns the directories of all copies that were read at least in part, newest first. */
     static SortedSet<String> directories(ObjectStorage storage) throws IOException {
         SortedSet<String> directories = new TreeSet<>(Comparator.reverseOrder());
         storage.forEach(FOLDER, object -> {
@@ -37,7 +37,7 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         return directories;
     }
 
-    /** Null unless all its files are there. */
+    /** Returns the copy in a directory, or null if one of its files is missing or its state is damaged. */
     static @Nullable CatalogCopy read(ObjectStorage storage, String directory) throws IOException {
         for (CopyFile file : CopyFile.values()) {
             if (storage.info(FOLDER + file.in(directory)) == null) {
@@ -48,7 +48,7 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
             String state = FOLDER + CopyFile.STATE.in(directory);
             StateObjects objects = StateObjects.parse(storage.get(state), state);
             StoreHistory history = StoreHistory.parse(storage.get(FOLDER + CopyFile.HISTORY.in(directory)));
-            // without a history no other state is known to be of the same one
+            // If the history is damaged, no earlier state is known to belong to the same history.
             List<Integer> begins = history.equals(StoreHistory.DAMAGED)
                     ? List.of(objects.state().number())
                     : history.begins();
@@ -58,7 +58,7 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         }
     }
 
-    /** Its state, and the earlier ones that came with it. */
+    /** Returns the state of this copy, and the earlier states that were written with it. */
     List<StateObjects> states(ObjectStorage storage) throws IOException {
         List<StateObjects> states = new ArrayList<>(List.of(objects));
         String name = FOLDER + directory + CopyFile.EARLIER;
@@ -79,8 +79,8 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
     }
 
     /**
-     * Whether an older copy's state led to this one. A rebuild that lacked the last cartridge goes on from an earlier
-     * state, and gives the numbers behind that to another history.
+     * Returns whether an older copy's state led to this copy's state. That is not so if a rebuild lacked the last
+     * cartridge, continued from an earlier state, and reused the later state numbers in a new history.
      */
     boolean follows(CatalogCopy older) {
         int number = older.state().number();

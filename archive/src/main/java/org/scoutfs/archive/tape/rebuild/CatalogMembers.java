@@ -34,7 +34,7 @@ final class CatalogMembers {
     private final HostClock clock;
     private @Nullable CartridgeTurns turns;
 
-    /** Receives the members of an archive. */
+    /** Receives the members of tar files. */
     @FunctionalInterface
     interface Visitor {
         void member(Address address, Member member) throws IOException;
@@ -48,13 +48,13 @@ final class CatalogMembers {
         this.watch = watch;
     }
 
-    /** All that are not void, of one cartridge. */
+    /** Visits all members of one cartridge that are not void. */
     void forEach(CartridgeRecord record, Visitor visitor) throws IOException {
         Label label = record.label();
         for (int number = 1; number <= record.last().fileNumber(); number++) {
             watch.requireGoingOn();
-            TarFile archive = data.archive(new Address(label.barcode(), label.labelling(), number, 0));
-            for (Member member : archive == null ? List.<Member>of() : archive.members()) {
+            TarFile tarFile = data.archive(new Address(label.barcode(), label.labelling(), number, 0));
+            for (Member member : tarFile == null ? List.<Member>of() : tarFile.members()) {
                 if (!member.isVoid()) {
                     visitor.member(new Address(label.barcode(), label.labelling(), number, member.offset()), member);
                 }
@@ -62,7 +62,7 @@ final class CatalogMembers {
         }
     }
 
-    /** The origins and names of those on the cartridges in the library. */
+    /** Visits the origin and name of each file of the catalog on the cartridges that are in the library. */
     void forEachPresent(BiConsumer<Address, String> visitor) throws IOException {
         Set<String> present = library.barcodes();
         for (CartridgeRecord record : data.cartridges().all()) {
@@ -78,7 +78,10 @@ final class CatalogMembers {
         }
     }
 
-    /** In the order of writing. An object that is there is not read again, and one that is damaged is left out. */
+    /**
+     * Copies files from tape to the named objects, in the order in which they were written. Skips objects that already
+     * exist, and files that are damaged.
+     */
     void fetch(SortedMap<Address, String> objects) throws IOException {
         try {
             int done = 0;

@@ -35,26 +35,32 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.Transfer;
 
-/** Writes copies of a store's catalog to its cartridges. For the process that has the drives; keeps nothing itself. */
+/**
+ * Writes copies of a store's catalog to its cartridges. Only the process that has the drives may write them. Keeps
+ * nothing in memory between calls.
+ */
 public final class CatalogOnTape {
     private final ArchiveStore store;
     private final ObjectStorage storage;
     private final Host host;
 
     /**
-     * The last copy that was written.
+     * The last copy of the catalog that was written to tape.
      *
-     * @param writtenSeconds Unix time
-     * @param seq of its state, as {@code stateSeconds}
+     * @param writtenSeconds the Unix time of writing
+     * @param seq the sequence number of the copied state, whose time is {@code stateSeconds}
      */
     public record Copy(long writtenSeconds, long seq, long stateSeconds) {
-        /** Also for a state that a merge has made of the same moment. */
+        /**
+         * Returns whether this is a copy of the given state. Also true for a state that a merge has produced for the
+         * same moment.
+         */
         public boolean isOf(CatalogState state) {
             return seq == state.seq() && stateSeconds == state.unixSeconds();
         }
     }
 
-    /** The warm place does not give the catalog. The writer is sound, and files can follow. */
+    /** The catalog cannot be read from the warm place. The writer is unaffected, and can still take files. */
     public static final class SourceException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -69,7 +75,10 @@ public final class CatalogOnTape {
         this.host = host;
     }
 
-    /** Null if there is none, or its cartridge is suspect, lost or erased. */
+    /**
+     * Returns the last copy of the catalog on tape, or null if there is none or its cartridge is suspect, lost or
+     * erased.
+     */
     public @Nullable Copy last() throws IOException {
         CopyNote note = CopyNote.read(storage, CopyNote.LATEST);
         CartridgeRecord on =
@@ -79,13 +88,15 @@ public final class CatalogOnTape {
                 : null;
     }
 
-    /** The cartridge with the last copy; empty if that is not known. */
+    /**
+     * Returns the barcode of the cartridge with the last copy of the catalog, or an empty string if it is not known.
+     */
     public static String lastBarcode(ArchiveStore store) throws IOException {
         CopyNote note = CopyNote.read(store.storage(), CopyNote.LATEST);
         return note == null ? "" : note.barcode();
     }
 
-    /** Whether a cartridge has got a copy. */
+    /** Returns whether a copy of the catalog was written to a cartridge. */
     public boolean isOn(Label label) throws IOException {
         return noteOf(label) != null;
     }
@@ -96,20 +107,20 @@ public final class CatalogOnTape {
     }
 
     /**
-     * Gives the writer's cartridge the latest state, and those of its segments that it lacks: afterwards no other
-     * cartridge is needed for the catalog, unless that is larger than a cartridge. Confirms all that the writer has.
+     * Writes the latest state to the writer's cartridge, with the segments that the cartridge lacks. Afterwards the
+     * catalog needs no other cartridge, unless it is larger than one. Confirms everything that was added to the writer.
      *
-     * @param stop when true, it fails at the next segment, with a {@link SourceException}
+     * @param stop when it returns true, the call fails at the next segment with a {@link SourceException}
      * @return false if the store has no catalog
-     * @throws SourceException also if segments were pruned meanwhile; the next call takes a later state
+     * @throws SourceException also if segments were pruned meanwhile; the next call then takes a later state
      */
     public boolean write(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         return write(writer, stop, false);
     }
 
     /**
-     * As {@link #write}, with all states that prune has kept. It replaces the copies on a cartridge that is to be
-     * erased.
+     * Writes like {@link #write}, but includes all states that prune has kept. The result replaces the copies on a
+     * cartridge that is about to be erased.
      */
     public boolean writeAllStates(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         return write(writer, stop, true);
@@ -120,7 +131,7 @@ public final class CatalogOnTape {
         if (catalog.latest() == null) {
             return false;
         }
-        // a cartridge that ends within a copy is followed by one that gets all of it
+        // If a cartridge fills up within a copy, the next cartridge gets the whole copy.
         List<StateObjects> earlier = all ? earlier(catalog) : List.of();
         if (!write(writer, catalog, earlier, stop, false)) {
             write(writer, catalog, earlier, stop, true);
@@ -199,7 +210,7 @@ public final class CatalogOnTape {
         return true;
     }
 
-    /** Empty if the store has none. */
+    /** Returns the store's copy of the volume's archive settings, or an empty array if it has none. */
     private byte[] settingsOfVolume() throws SourceException {
         try {
             return storage.get(ArchiveSettings.OBJECT);
@@ -210,7 +221,7 @@ public final class CatalogOnTape {
         }
     }
 
-    /** All but the latest one. Those that are damaged, or are pruned meanwhile, are left out. */
+    /** Returns all states except the latest. Skips those that are damaged or are pruned meanwhile. */
     private List<StateObjects> earlier(Catalog catalog) throws IOException {
         List<CatalogState> states = catalog.states();
         List<StateObjects> sound = new ArrayList<>();
@@ -222,15 +233,16 @@ public final class CatalogOnTape {
                     sound.add(objects);
                 }
             } catch (DamagedObjectException e) {
-                // 'archive verify' names it.
+                // 'archive verify' reports the damaged state.
             }
         }
         return sound;
     }
 
     /**
-     * Returns a segment that is missing or has another length; else null. The map has the lengths that were found
-     * before.
+     * Returns a segment of a state that is missing or has the wrong length, or null if there is none.
+     *
+     * @param sizes caches the lengths that earlier calls have found
      */
     private @Nullable String lacking(StateObjects state, Map<String, Long> sizes) throws IOException {
         for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
@@ -245,7 +257,10 @@ public final class CatalogOnTape {
         return null;
     }
 
-    /** Before the tape moves, since this is tried again and again. */
+    /**
+     * Checks that all segments of a state exist. This is done before the tape moves, because a failed write is retried
+     * again and again.
+     */
     private void requireWhole(StateObjects state) throws SourceException {
         try {
             String segment = lacking(state, new HashMap<>());
@@ -258,8 +273,9 @@ public final class CatalogOnTape {
     }
 
     /**
-     * A copy may reach the tape and never get its note. If the clock was ahead then, a rebuild would take it for newer
-     * than all that follow.
+     * Returns a stamp that is later than all earlier ones, and saves it before the copy is written. A copy may reach
+     * the tape and never get its note; if the clock was ahead then, a rebuild would otherwise take it for newer than
+     * all later copies.
      */
     private long reserveStamp(long nowSeconds) throws IOException {
         long stamp = nowSeconds;

@@ -19,9 +19,14 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
 
-/** Gives a warm place that no agent has used yet the newest states that can be read from its cartridges. */
+/**
+ * Restores the newest readable states of the catalog from the cartridges into a warm place that no agent has used yet.
+ */
 final class CatalogRecovery {
-    /** Each costs a seek. As many as a restore searches for earlier files. */
+    /**
+     * The number of copies of the catalog that are read in one round. Each costs a seek. A restore searches the same
+     * number of states for earlier files.
+     */
     private static final int MAX_COPIES = 1000;
 
     private final ObjectStorage storage;
@@ -36,7 +41,11 @@ final class CatalogRecovery {
         this.watch = watch;
     }
 
-    /** @return the newest copy, even if segments of its state are missing; null if there is none */
+    /**
+     * Restores the states.
+     *
+     * @return the newest copy, even if segments of its state are missing; null if there is none
+     */
     @Nullable
     CatalogCopy run() throws FsException, IOException {
         List<CatalogCopy> copies = List.of();
@@ -50,7 +59,11 @@ final class CatalogRecovery {
         return copies.isEmpty() ? null : copies.getFirst();
     }
 
-    /** Of the newest ones before a directory. @return the oldest of these; null if there is none */
+    /**
+     * Reads the small files of the newest copies whose directories sort before {@code below}.
+     *
+     * @return the directory of the oldest of these copies; null if there is none
+     */
     private @Nullable String fetchCopies(String below) throws IOException {
         TreeMap<String, Map<Address, String>> newest = new TreeMap<>();
         members.forEachPresent((origin, name) -> {
@@ -68,7 +81,7 @@ final class CatalogRecovery {
         return newest.isEmpty() ? null : newest.firstKey();
     }
 
-    /** The newest copy that was read, and those that led to it. */
+    /** Returns the newest copy that was read, followed by the older copies whose states led to it. */
     private List<CatalogCopy> line() throws IOException {
         List<CatalogCopy> line = new ArrayList<>();
         for (String directory : CatalogCopy.directories(storage)) {
@@ -80,7 +93,7 @@ final class CatalogRecovery {
         return line;
     }
 
-    /** One for each number, by the newest copy that has it. */
+    /** Returns one state for each state number, taken from the newest copy that has it. */
     private Collection<StateObjects> states(List<CatalogCopy> copies) throws IOException {
         Map<Integer, StateObjects> states = new TreeMap<>();
         for (CatalogCopy copy : copies) {
@@ -105,7 +118,11 @@ final class CatalogRecovery {
         members.fetch(objects);
     }
 
-    /** @return whether the store has a state now */
+    /**
+     * Makes the complete ones among these states the store's only states, and verifies them.
+     *
+     * @return whether the store has a state now
+     */
     private boolean install(Collection<StateObjects> states) throws FsException, IOException {
         Set<CatalogState> others = new HashSet<>(catalog.states());
         Set<String> present = new HashSet<>();

@@ -17,13 +17,18 @@ enum CopyFile {
 
     private static final Pattern MEMBER = Pattern.compile("(\\d{12}-\\p{XDigit}{16})/([a-z]+)");
 
-    /** A further member, which only the copies of a repack have: the earlier states, with a NUL behind each. */
+    /**
+     * An additional member that only the copies written by repack have. It holds the earlier states, each followed by a
+     * NUL.
+     */
     static final String EARLIER = "/earlier";
 
-    /** A further member: the stores and settings of the volume, if the store has a copy of them. */
+    /**
+     * An additional member with the stores and settings of the volume. It is written if the store has a copy of them.
+     */
     static final String ARCHIVE = "/archive";
 
-    /** Copies are ordered by it. */
+    /** Returns the directory name for a new copy. These names sort from the oldest copy to the newest. */
     static String directory(long stamp, long random) {
         return String.format(Locale.ROOT, "%012d-%016x", stamp, random);
     }
@@ -32,7 +37,7 @@ enum CopyFile {
         return Long.parseLong(directory.substring(0, directory.indexOf('-')));
     }
 
-    /** Null for a segment. */
+    /** Returns the directory of the copy that a member belongs to, or null if the member is a segment. */
     static @Nullable String directoryOf(String member) {
         Matcher m = MEMBER.matcher(member);
         return m.matches() ? m.group(1) : null;
@@ -42,7 +47,10 @@ enum CopyFile {
         return directory + "/" + name().toLowerCase(Locale.ROOT);
     }
 
-    /** The name on tape of a segment's object. Tar puts all below {@code catalog/} by itself. */
+    /**
+     * Returns the member name for a segment's object. The prefix {@code catalog/} is left out, because the tar format
+     * adds it.
+     */
     static String ofSegment(String object) {
         return object.substring(object.indexOf('/') + 1);
     }

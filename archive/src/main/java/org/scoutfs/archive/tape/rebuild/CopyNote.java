@@ -12,29 +12,32 @@ import org.scoutfs.archive.store.Fields;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * What the warm place knows of a copy of the catalog on tape.
+ * What the warm place knows about a copy of the catalog on tape.
  *
- * @param stamp when it was written, but later than that of the copy before
- * @param seq of its state, as {@code stateSeconds}
- * @param segments names of those of its segments that are on the same cartridge
+ * @param stamp the Unix time of writing, raised if necessary to be later than the previous copy's
+ * @param seq the sequence number of the copied state, whose time is {@code stateSeconds}
+ * @param segments the names of the copy's segments that are on the same cartridge
  */
 record CopyNote(long stamp, long seq, long stateSeconds, String barcode, long labelling, Set<String> segments) {
     static final String LATEST = "tape/catalog";
 
-    /** Of the last copy that was begun. Only its stamp counts. */
+    /** The name of the note about the last copy that was begun. Only the stamp in it is used. */
     static final String BEGUN = "tape/catalog-begun";
 
-    /** It names no cartridge. */
+    /** Returns a note that has only a stamp, and names no cartridge. */
     static CopyNote ofStamp(long stamp) {
         return new CopyNote(stamp, 0, 0, "", 0, Set.of());
     }
 
-    /** Of the last copy on a cartridge. */
+    /** Returns the name of the note about the last copy on a cartridge. */
     static String nameOf(Label label) {
         return "tape/catalogs/" + label.barcode();
     }
 
-    /** Null if it is missing or damaged: then more is written than needed. */
+    /**
+     * Returns a note, or null if it is missing or damaged. The only consequence is that more is written to tape than
+     * necessary.
+     */
     static @Nullable CopyNote read(ObjectStorage storage, String name) throws IOException {
         try {
             Fields fields = Fields.decode(storage.get(name));

@@ -14,11 +14,13 @@ import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.scsi.ScsiBus;
 
-/** A rebuild by a command, which opens the devices and takes the locks itself. */
+/** Runs a rebuild inside a command, which opens the devices and takes the stores' locks itself. */
 public final class FromTape {
     private FromTape() {}
 
-    /** Whether a place is a tape store whose lock another process has: then that has the drives, too. */
+    /**
+     * Returns whether a place is a tape store whose lock another process holds. That process then has the drives too.
+     */
     public static boolean hasAgent(ObjectStorage storage) throws IOException {
         return WarmPlace.find(storage) != null
                 && storage.info(NewStore.MARK) != null
@@ -26,8 +28,10 @@ public final class FromTape {
     }
 
     /**
-     * @param ids as for {@link Assignment#of}
-     * @param device if null the only library of this host
+     * Rebuilds warm places from the cartridges in a library.
+     *
+     * @param ids see {@link Assignment#of}
+     * @param device a device of the library, or null for the only library of this host
      */
     public static void rebuild(
             List<ObjectStorage> storages,
@@ -39,7 +43,7 @@ public final class FromTape {
             Rebuild.Watch watch)
             throws FsException, IOException {
         for (ObjectStorage storage : storages) {
-            // before any tape moves
+            // Rejects an unsuitable place before any tape moves.
             WarmPlace _ = WarmPlace.find(storage);
         }
         ScsiBus bus = access.bus().get();

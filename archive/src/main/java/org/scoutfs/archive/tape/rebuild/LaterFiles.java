@@ -36,12 +36,15 @@ import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TarFile;
 
 /**
- * Gives a rebuilt catalog the files that went to tape too late for its latest state. The indexes have their paths,
- * owners, modes and sums. They become one more state of the same moment, so a restore needs nothing of its own for
- * them. One thread.
+ * Adds the files that were written to tape after the latest state to a rebuilt catalog. The indexes provide their
+ * paths, owners, modes and checksums. They go into one more state of the same moment, so a restore needs no special
+ * handling for them. Not thread-safe.
  */
 final class LaterFiles {
-    /** A file gets its record, and a state has that, minutes after it was written. */
+    /**
+     * How far back before the latest state tar files are searched. A file's record normally reaches a state within
+     * minutes after the file was written.
+     */
     private static final long SEARCHED_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private final Catalog catalog;
@@ -50,7 +53,7 @@ final class LaterFiles {
     private final StateTree tree;
     private final Map<Long, Found> found = new TreeMap<>();
 
-    /** The latest version of one file, with its records by store. */
+    /** The latest data version that was found of one file, with its records by store id. */
     private record Found(SourceFile file, long writtenSeconds, Map<Long, ArchiveRecord> records) {}
 
     private LaterFiles(Catalog catalog, CatalogState state) throws IOException {
@@ -61,10 +64,10 @@ final class LaterFiles {
     }
 
     /**
-     * Returns how many files it has added or brought up to date.
+     * Adds the later files to the catalog, and returns how many files were added or updated.
      *
      * @param stores the rebuilt stores of the same volume
-     * @param report gets a line for each file that cannot have its own name
+     * @param report receives a line for each file that cannot get its original name
      */
     static int add(Catalog catalog, CatalogState latest, List<TapeData> stores, Consumer<String> report)
             throws FsException, IOException {
@@ -82,23 +85,26 @@ final class LaterFiles {
 
     private void search(TapeData store, CartridgeRecord cartridge) throws FsException, IOException {
         for (int number = cartridge.last().fileNumber(); number > 0; number--) {
-            TarFile archive = store.archive(cartridge.label(), number);
-            if (archive == null) {
+            TarFile tarFile = store.archive(cartridge.label(), number);
+            if (tarFile == null) {
                 continue;
             }
-            if (archive.written().seconds() < state.unixSeconds() - SEARCHED_SECONDS) {
+            if (tarFile.written().seconds() < state.unixSeconds() - SEARCHED_SECONDS) {
                 return;
             }
-            for (Member member : archive.members()) {
+            for (Member member : tarFile.members()) {
                 if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && member.isLastPiece()) {
-                    Address here = Address.of(cartridge.label(), archive.place(), member.offset());
+                    Address here = Address.of(cartridge.label(), tarFile.place(), member.offset());
                     consider(store, Objects.requireNonNullElse(member.origin(), here), member);
                 }
             }
         }
     }
 
-    /** The time of its origin counts: a repack also copies files that were removed long ago. */
+    /**
+     * Remembers a copy if the state lacks it. The time at which its origin was written decides, because a repack also
+     * copies files that were removed long ago.
+     */
     private void consider(TapeData store, Address origin, Member last) throws FsException, IOException {
         SourceFile file = last.file();
         TarFile first = store.archive(origin);
@@ -116,13 +122,13 @@ final class LaterFiles {
             before = new Found(file, first.written().seconds(), new TreeMap<>());
             found.put(file.inode(), before);
         }
-        CopyLocation place =
+        CopyLocation location =
                 new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
         before.records.putIfAbsent(
                 store.storeId(),
                 new ArchiveRecord(
                         store.storeId(),
-                        place,
+                        location,
                         file.sizeBytes(),
                         time(file.mtime()),
                         before.writtenSeconds,
@@ -134,7 +140,7 @@ final class LaterFiles {
         boolean later = writtenSeconds >= state.unixSeconds();
         CatalogInode inode = lookup.inode(file.inode());
         if (inode == null) {
-            // If it was written before the state, it was removed before the state.
+            // A file that was written before the state, and is not in it, was removed before the state.
             return later;
         }
         InodeItem item = inode.item();
@@ -148,7 +154,7 @@ final class LaterFiles {
             return file.sizeBytes() == item.size()
                     && (later || time(file.mtime()).equals(item.mtime()));
         }
-        // In an earlier history of the volume the number may have meant another file.
+        // In an earlier history of the volume, the inode number may have belonged to another file.
         return file.dataVersion() > item.dataVersion() ? later : tree.has(file.path(), file.inode());
     }
 

@@ -9,7 +9,10 @@ import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Contents;
 import org.scoutfs.tape.cartridge.SourceFile;
 
-/** An object that never changes, for a cartridge. It is read in parts, since each read of a bucket is a request. */
+/**
+ * Supplies the contents of an immutable object to a cartridge writer. Reads in large parts, because each read from a
+ * bucket is a request.
+ */
 final class ObjectContents implements Contents {
     private final ObjectStorage storage;
     private final String name;
@@ -25,7 +28,7 @@ final class ObjectContents implements Contents {
                 .limit(0);
     }
 
-    /** Of one that was read whole. */
+    /** Supplies contents that are already in memory. */
     ObjectContents(ObjectStorage storage, String name, byte[] contents) {
         this.storage = storage;
         this.name = name;
@@ -50,6 +53,6 @@ final class ObjectContents implements Contents {
 
     @Override
     public void checkUnchanged() {
-        // a name is never given to other contents
+        // Nothing to check: an object name is never reused for other contents.
     }
 }

@@ -40,13 +40,13 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.Spellings;
 
 /**
- * Makes warm places anew from the cartridges in a library, with all its drives. It writes nothing to tape, and each run
- * goes on where the last one has ended.
+ * Recreates warm places from the cartridges in a library, using all its drives. It writes nothing to tape, and each run
+ * resumes where the previous one ended.
  */
 public final class Rebuild {
     /**
-     * With the last barcodes, it reads up to so many for each drive that no catalog lists. They may have been labelled
-     * since.
+     * With {@code --last}, cartridges that no catalog lists are read too, if there are at most this many for each
+     * drive. They may have been labelled after the catalog was written.
      */
     private static final int UNLISTED_PER_DRIVE = 50;
 
@@ -58,29 +58,29 @@ public final class Rebuild {
     private final Scope scope;
     private final int drives;
 
-    /** Cartridges whose labels have shown that they are of no store, or of which one. */
+    /** For each barcode whose label is known, the id of its store; an empty string if it belongs to none. */
     private final Map<String, String> storeOf = new ConcurrentHashMap<>();
 
     private final Set<String> unlabelled = new ConcurrentSkipListSet<>();
     private final Set<String> failed = new ConcurrentSkipListSet<>();
 
-    /** The command or job that it runs for. All threads. */
+    /** Connects a rebuild to the command or job that runs it. Thread-safe. */
     public interface Watch {
         void line(String text);
 
-        /** Replaces the one before. */
+        /** Shows what the rebuild is doing now, replacing the previous text. */
         void progress(String text);
 
         boolean isStopped();
 
         default void requireGoingOn() throws InterruptedIOException {
             if (isStopped()) {
-                throw new InterruptedIOException("the rebuild was stopped; the next one goes on from here");
+                throw new InterruptedIOException("the rebuild was stopped; the next run resumes from here");
             }
         }
     }
 
-    /** @param drives how many it uses at a time */
+    /** @param drives the number of drives to use at a time */
     public Rebuild(Library library, int drives, Host host, Scope scope, Watch watch) {
         this.drives = drives;
         this.scope = scope;
@@ -89,7 +89,10 @@ public final class Rebuild {
         this.watch = watch;
     }
 
-    /** The cartridges of these stores are not loaded only to find that they are of another one. */
+    /**
+     * Notes which cartridges belong to these stores, so that they are not loaded just to learn their store from the
+     * label.
+     */
     public void passOver(List<ArchiveStore> stores) throws IOException {
         for (ArchiveStore store : stores) {
             for (CartridgeRecord record :
@@ -101,7 +104,7 @@ public final class Rebuild {
         }
     }
 
-    /** The barcodes in the library by the ids of their stores. */
+    /** Reads the labels of the cartridges in the library, and returns their barcodes by store id. */
     SortedMap<String, SortedSet<String>> readLabels() throws IOException {
         visit(scope.last().isEmpty() ? library.barcodes() : last(), barcode -> {
             watch.progress("reading the label of " + ShownText.of(barcode));
@@ -114,7 +117,7 @@ public final class Rebuild {
         return stores;
     }
 
-    /** The last barcodes, as the library has them. */
+    /** Returns the barcodes that were given with {@code --last}, spelled as the library reports them. */
     private Set<String> last() throws IOException {
         Set<String> present = library.barcodes();
         Set<String> last = new TreeSet<>();
@@ -129,7 +132,9 @@ public final class Rebuild {
         return last;
     }
 
-    /** Null if it has none that can be read. */
+    /**
+     * Reads the label of a cartridge. Returns null if it has no readable label, or the label has a different barcode.
+     */
     private @Nullable Label label(String barcode) throws IOException {
         try {
             Label label = CartridgeTurns.labelOf(library, barcode, watch::isStopped);
@@ -139,7 +144,7 @@ public final class Rebuild {
                 storeOf.put(barcode, "");
                 return null;
             }
-            // The library may report it with or without its media id.
+            // The library may report the barcode with or without its media id.
             library.spell(label.barcode());
             storeOf.put(label.barcode(), label.store());
             return label;
@@ -157,10 +162,11 @@ public final class Rebuild {
     }
 
     /**
-     * Reads the cartridges that the places do not know, and reports what they have then. The caller has their locks.
+     * Reads the cartridges that the warm places do not know, and then reports what each place contains. The caller must
+     * hold the locks of the places.
      *
-     * @param hostName and {@code libraryId} for the settings
-     * @throws IOException also if a cartridge could not be read to its end, or no place has a catalog
+     * @param hostName is written to the settings, as is {@code libraryId}
+     * @throws IOException also if a cartridge could not be read to its end, or if no place has a catalog
      */
     public void run(List<WarmPlace> places, String hostName, String libraryId) throws FsException, IOException {
         failed.clear();
@@ -192,7 +198,7 @@ public final class Rebuild {
             }
         }
         if (problems.size() < places.size()) {
-            // the catalog of one store is enough for a restore
+            // The catalog of one store is enough for a restore, so the others are not errors.
             problems.forEach(watch::line);
             problems.clear();
         }
@@ -212,7 +218,7 @@ public final class Rebuild {
         }
     }
 
-    /** The cartridges in the library that may have what the places lack. */
+    /** Returns the cartridges in the library that may hold something that the warm places lack. */
     private Set<String> unseen(List<WarmPlace> places) throws IOException {
         Set<String> ids = places.stream().map(WarmPlace::id).collect(Collectors.toSet());
         Set<String> barcodes = new TreeSet<>(library.barcodes());
@@ -228,7 +234,10 @@ public final class Rebuild {
         return barcodes;
     }
 
-    /** Those that may have files which the newest catalog lacks, and those that it does not list, if they are few. */
+    /**
+     * Returns the cartridges that may hold files which the newest catalog lacks, and also those that it does not list,
+     * if they are few.
+     */
     private Set<String> writtenSince(List<WarmPlace> places, Set<String> tried) throws IOException {
         Set<String> unlisted = unseen(places);
         unlisted.removeIf(barcode -> tried.stream().anyMatch(other -> Spellings.match(other, barcode)));
@@ -268,7 +277,7 @@ public final class Rebuild {
     private void scan(WarmPlace place, Label label) throws IOException {
         CartridgeRecord read;
         try (CartridgeTurns turns = new CartridgeTurns(place.data, library, label, host.clock(), watch::isStopped)) {
-            // of a store in use it is not known any more whether it was full
+            // If the store is in use, nobody knows any more whether the cartridge was full, so it is closed.
             read = UnseenCartridge.scan(place.data, turns, place.isInUse(), watch::progress);
         }
         watch.line("read %s: %s, %s%s"
@@ -279,7 +288,11 @@ public final class Rebuild {
                         read.errors() == 0 ? "" : "; it is damaged: " + read.problem()));
     }
 
-    /** The catalog has the labels of all cartridges. @return whether there was one whose own cannot be read */
+    /**
+     * Scans the cartridges whose labels are unreadable, using the labels that were saved with the catalog.
+     *
+     * @return whether there was such a cartridge
+     */
     private boolean scanUnlabelled(WarmPlace place) throws IOException {
         Map<String, Label> labels = new TreeMap<>();
         for (CartridgeRecord record : place.data.cartridges().all()) {
@@ -296,7 +309,11 @@ public final class Rebuild {
         return !labels.isEmpty();
     }
 
-    /** @return false if no copy of the catalog was found */
+    /**
+     * Restores the catalog of a warm place from tape, and turns the place into a store.
+     *
+     * @return false if no copy of the catalog was found
+     */
     private boolean complete(WarmPlace place, String hostName, String libraryId) throws FsException, IOException {
         CatalogMembers members = new CatalogMembers(place.storage, place.data, library, host.clock(), watch);
         CatalogCopy newest = new CatalogRecovery(place.storage, members, host.clock(), watch).run();
@@ -318,7 +335,11 @@ public final class Rebuild {
         return true;
     }
 
-    /** @return whether it has a catalog, or needs none from tape */
+    /**
+     * Reports what a warm place contains, and adds the files that are newer than its catalog.
+     *
+     * @return whether the place has a catalog, or needs none from tape
+     */
     private boolean report(WarmPlace place, List<WarmPlace> made) throws FsException, IOException {
         boolean inUse = place.isInUse();
         List<CartridgeRecord> all = place.data.cartridges().all();
@@ -372,7 +393,7 @@ public final class Rebuild {
         return Instant.ofEpochSecond(state.unixSeconds()).toString();
     }
 
-    /** A failure with one cartridge is reported, and the others are still read. */
+    /** Runs a step for each cartridge. A failure with one cartridge is reported, and the others are still read. */
     private void visit(Set<String> barcodes, DriveWork.Step visit) throws IOException {
         DriveWork.forEach(host, drives, barcodes, barcode -> {
             watch.requireGoingOn();

@@ -23,8 +23,8 @@ import org.scoutfs.tape.cartridge.BytePath;
 import org.scoutfs.tape.cartridge.SourceFile;
 
 /**
- * The directories of a state, and the names that {@link LaterFiles} adds to them. Names have a character for each byte.
- * One thread.
+ * The directories of a state of the catalog, and the names that {@link LaterFiles} adds to them. A name is a string
+ * with one character for each byte. Not thread-safe.
  */
 final class StateTree {
     private static final String SUFFIX = ".from-tape-";
@@ -43,7 +43,10 @@ final class StateTree {
             this.inode = inode;
         }
 
-        /** New entries begin a part of their own, so no record of the state has to be written again. */
+        /**
+         * Returns the position of the next new entry. New entries begin a new part of the directory, so that no catalog
+         * record of entries has to be rewritten.
+         */
         long nextPosition() {
             return (CatalogEntries.part(inode.item().nextReaddirPos()) + 1) * CatalogEntries.POSITIONS + added.size();
         }
@@ -58,12 +61,12 @@ final class StateTree {
         this.lookup = lookup;
     }
 
-    /** New directories get inode numbers from this one on. */
+    /** Sets the first inode number for new directories. */
     void beginNumbersAt(long ino) {
         nextIno = ino;
     }
 
-    /** Whether a path leads to an inode. */
+    /** Returns whether a path leads to the given inode. */
     boolean has(BytePath path, long ino) throws FsException, IOException {
         Entry at = CatalogLookup.ROOT;
         for (String name : path.latin1().split("/", -1)) {
@@ -75,7 +78,9 @@ final class StateTree {
         return at.ino() == ino;
     }
 
-    /** Gives a file a name, and returns its path. That is another one if its own is taken or is not known. */
+    /**
+     * Adds a name for a file, and returns its path. The path differs from the original one if that is taken or unknown.
+     */
     String link(SourceFile file) throws FsException, IOException {
         List<String> names = List.of(file.path().latin1().split("/", -1));
         if (names.stream()
@@ -90,7 +95,7 @@ final class StateTree {
                 name = other(wanted, number);
             }
             if (!at.names.containsKey(name)) {
-                // Its former mode is not known, so only the owner of the file gets in.
+                // The directory's former mode is not known, so only the owner of the file gets access.
                 directories.put(nextIno, new Directory(CatalogInode.of(item(file, Modes.S_IFDIR | 0700))));
                 at.add(name, nextIno++, DirentType.DIRECTORY);
             }
@@ -114,7 +119,7 @@ final class StateTree {
         return entry.type() == DirentType.DIRECTORY.code();
     }
 
-    /** An empty inode with the owner and the times of a file. */
+    /** Returns an empty inode with the owner and the times of a file. */
     static InodeItem item(SourceFile file, int mode) {
         InodeItem item = new InodeItem();
         item.setMode(mode);
@@ -146,7 +151,10 @@ final class StateTree {
         return directory;
     }
 
-    /** Adds the directories that have got names. A restore counts their sizes and links itself. */
+    /**
+     * Adds the directories that have new names to an update of the catalog. A restore computes their sizes and link
+     * counts itself.
+     */
     void addTo(CatalogUpdate update) throws IOException {
         for (Map.Entry<Long, Directory> one : directories.entrySet()) {
             Directory directory = one.getValue();

@@ -11,17 +11,18 @@ import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * Records the archives of a cartridge that a store does not know. Its record is {@link State#UNSEEN} until the end of
- * data was reached, so nothing writes on it or erases it, and the next scan goes on behind the last recorded archive.
+ * Records the tar files of a cartridge that a store does not know. The cartridge stays {@link State#UNSEEN} until the
+ * end of its data is reached, so nothing writes to it or erases it, and the next scan resumes after the last recorded
+ * tar file.
  */
 public final class UnseenCartridge {
     private UnseenCartridge() {}
 
     /**
-     * A record of another labelling is replaced. Of a cartridge that is known, only what follows the archives that the
-     * store has is read.
+     * Scans a cartridge and returns its record. A record for another labelling is replaced. On a known cartridge, only
+     * what follows the recorded tar files is read.
      *
-     * @param closed whether it is to take no more archives, unless it is empty
+     * @param closed whether to close the cartridge for writing, unless it is empty
      */
     public static CartridgeRecord scan(TapeData data, CartridgeTurns turns, boolean closed, Consumer<String> progress)
             throws IOException {
@@ -31,8 +32,8 @@ public final class UnseenCartridge {
                 && before.state() != State.UNSEEN
                 && label.labelled().seconds() < before.label().labelled().seconds()
                 && !label.equals(before.label())) {
-            throw new IOException(
-                    "it is an earlier cartridge than the one that the store has with this barcode; take it out");
+            throw new IOException("it is an earlier cartridge than the one that the store has with this barcode;"
+                    + " take it out of the library");
         }
         if (before == null || !before.label().equals(label)) {
             before = CartridgeRecord.of(label).atLeast(State.UNSEEN);

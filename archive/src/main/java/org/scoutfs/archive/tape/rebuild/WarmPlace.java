@@ -28,17 +28,17 @@ import org.scoutfs.tape.cartridge.Label;
 
 /** A place that is, or is to become, the warm place of a tape store. */
 public final class WarmPlace {
-    /** Within this time after an archive was begun, its files have their records in the volume. */
+    /** The time after the start of a tar file within which its files get their records in the volume. */
     private static final long RECORDING_SECONDS = 3600;
 
-    /** Written first, and the mark last: it has the store's id. */
+    /** The object that holds the store's id during a rebuild. It is written first, and the store's header last. */
     private static final String BEGUN = "tape/rebuild/store";
 
     final ObjectStorage storage;
     final TapeData data;
     private final long id;
 
-    /** The cartridges that may have files which the latest state lacks, by the newest copy of the catalog. */
+    /** The cartridges that may hold files which the latest state lacks, according to the newest copy of the catalog. */
     List<String> recent = List.of();
 
     private WarmPlace(ObjectStorage storage, long id, TapeData data) {
@@ -47,16 +47,16 @@ public final class WarmPlace {
         this.data = data;
     }
 
-    /** Of a store that is open in this process. */
+    /** Returns the warm place of a store that is open in this process. */
     public static WarmPlace of(ArchiveStore store) {
         return new WarmPlace(store.storage(), store.id(), TapeStores.data(store));
     }
 
     /**
-     * Writes nothing.
+     * Returns the warm place in a storage, without writing anything.
      *
-     * @return null if it is empty
-     * @throws PlaceInUseException unless it is that, a tape store, or a rebuild that was cut short
+     * @return null if the storage is empty
+     * @throws PlaceInUseException if it holds anything other than a tape store or an interrupted rebuild
      */
     public static @Nullable WarmPlace find(ObjectStorage storage) throws IOException {
         Path directory = storage.directory();
@@ -82,7 +82,7 @@ public final class WarmPlace {
         return new WarmPlace(storage, number, new TapeData(storage, number));
     }
 
-    /** Whether a text is the id of a store, as labels have it. */
+    /** Returns whether a text is a store id in the form that labels use. */
     static boolean isId(String text) {
         return text.matches("[0-9a-f]{16}");
     }
@@ -95,7 +95,7 @@ public final class WarmPlace {
         return Objects.requireNonNull(find(storage));
     }
 
-    /** As labels name the store. */
+    /** Returns the store's id in the form that labels use. */
     public String id() {
         return data.store();
     }
@@ -104,15 +104,20 @@ public final class WarmPlace {
         return storage;
     }
 
-    /** Whether an agent or a restore has gone on from its catalog, which then stays as it is. */
+    /**
+     * Returns whether an agent or a restore has continued from this place's catalog. A rebuild then leaves the catalog
+     * unchanged.
+     */
     boolean isInUse() throws IOException {
         return storage.info(NewStore.MARK) != null && !StoreHistory.isRebuilt(storage);
     }
 
-    /** Makes it a store, of the newest copy of the catalog and for the drives of this host. */
+    /**
+     * Turns this place into a store, based on the newest copy of the catalog and attached to the drives of this host.
+     */
     void complete(CatalogCopy copy, @Nullable CatalogState latest, String host, String library) throws IOException {
-        byte[] mark = copy.get(storage, CopyFile.STORE);
-        NewStore.requireTapeMark(mark, id, "the copy of the mark on the cartridges of " + id());
+        byte[] header = copy.get(storage, CopyFile.STORE);
+        NewStore.requireTapeMark(header, id, "the copy of the header on the cartridges of " + id());
         TapeSettings then = settings(copy, host, library);
         new TapeSettings(host, library, then.limits(), then.waitSeconds(), then.blockBytes(), Set.of()).write(storage);
         List<CartridgeRecord> cartridges = CartridgeRecord.decodeAll(copy.get(storage, CopyFile.CARTRIDGES));
@@ -123,13 +128,14 @@ public final class WarmPlace {
         if (storage.info(CatalogCopy.FOLDER + copy.directory() + CopyFile.ARCHIVE) != null) {
             storage.put(ArchiveSettings.OBJECT, storage.get(CatalogCopy.FOLDER + copy.directory() + CopyFile.ARCHIVE));
         }
-        // it names no cartridge, so the next agent writes a copy; but one that is newer whatever its clock says
+        // The note names no cartridge, so the next agent writes a new copy. The stamp makes that copy sort as newer,
+        // whatever the agent's clock says.
         CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
         int next = latest == null ? 0 : latest.number() + 1;
         List<Integer> begins =
                 copy.begins().stream().filter(begin -> begin < next).toList();
         new StoreHistory(StoreHistory.REBUILT, "none", begins, StorePosition.START).write(storage);
-        storage.put(NewStore.MARK, mark);
+        storage.put(NewStore.MARK, header);
     }
 
     private TapeSettings settings(CatalogCopy copy, String host, String library) throws IOException {
@@ -141,8 +147,8 @@ public final class WarmPlace {
     }
 
     /**
-     * A state may be much older than the copy that has it. The records of earlier releases have no times, so all of
-     * them count.
+     * Returns the cartridges that may have been written after the latest state, which may be much older than the copy
+     * that holds it. Cartridge records from older versions of ScoutFS have no times, so all of those count.
      */
     private static List<String> recent(List<CartridgeRecord> listed, @Nullable CatalogState latest) {
         boolean timed = listed.stream().anyMatch(record -> record.writtenSeconds() > 0)
@@ -155,7 +161,10 @@ public final class WarmPlace {
                 .toList();
     }
 
-    /** What the lost place knew of a cartridge. One that it had given up may have the only copies now. */
+    /**
+     * Merges in what the lost warm place knew about a cartridge. A cartridge that it had declared lost may now hold the
+     * only copies.
+     */
     private void take(CartridgeRecord listed) throws IOException {
         CartridgeRecord found = data.cartridges().get(listed.barcode());
         if (found == null || found.state() == State.UNSEEN && found.last().fileNumber() == 0) {
@@ -173,7 +182,10 @@ public final class WarmPlace {
         }
     }
 
-    /** Notes the cartridge on which a large file begins, if nothing else has named it. */
+    /**
+     * Creates an unseen record for the cartridge on which a large file begins, unless that cartridge or another copy of
+     * the first piece is known.
+     */
     void noteOrigin(Address origin, Label like) throws IOException {
         if (CartridgeRecord.isBarcode(origin.barcode())
                 && data.cartridges().get(origin.barcode()) == null

@@ -1,7 +1,7 @@
 /**
- * A tape store without its warm place: {@link org.scoutfs.archive.tape.rebuild.CatalogOnTape} puts on the cartridges
- * what their indexes do not have, and a {@link org.scoutfs.archive.tape.rebuild.Rebuild} makes the warm place anew from
- * both. docs/dev/tape-store.md has the formats.
+ * Lets a tape store survive the loss of its warm place. {@link org.scoutfs.archive.tape.rebuild.CatalogOnTape} writes
+ * to the cartridges what their indexes do not contain, and {@link org.scoutfs.archive.tape.rebuild.Rebuild} recreates
+ * the warm place from both. docs/dev/tape-store.md has the formats.
  */
 @NullMarked
 package org.scoutfs.archive.tape.rebuild;

@@ -28,26 +28,33 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
 
 /**
- * The requested files that are on tape, and in which order they are read: a cartridge at a time, from its beginning to
- * its end. A <i>visit</i> takes all that waits on a cartridge. Cartridges take turns by their oldest request, and those
- * that a program waits for come first. Only in memory: the requests themselves are in the volume. All threads.
+ * The requested files that are on tape, and the order in which they are read: one cartridge at a time, from its
+ * beginning to its end. A <i>visit</i> reads all files that wait on one cartridge. Cartridges take turns by their
+ * oldest request, and those that a program waits for come first. The order exists only in memory; the requests
+ * themselves are in the volume. Thread-safe.
  */
 public final class TapeOrder implements RecallLane {
-    /** Some 150 MB. More stay in the volume's queue until there is room. */
+    /**
+     * The maximum number of files in the order, which then takes about 150 MB. Further files stay in the volume's queue
+     * until there is room.
+     */
     private static final int MAX_FILES = 200_000;
 
-    /** Requests come in bursts. Cartridges are chosen when none has come for so long, or the first is old. */
+    /**
+     * Requests come in bursts, so a cartridge is chosen only when no request has come for this time, or its first
+     * request is older than {@link #GATHER_NANOS}.
+     */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A visit is not cut short before it has lasted so long, and only for what has waited so long. */
+    /** A visit is interrupted only after it has lasted this long, and only for work that has waited this long. */
     static final long TURN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** So long a file is left to the agent of another library, if the store in that one comes first. */
+    /** How long a file is left to the agent of another library, if the file's first tape store is in that library. */
     private static final long OTHER_LIBRARY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** A program that waits counts as so much older than a request. */
+    /** The head start of recalls: a file that a program waits for counts as this much older than a request. */
     private static final long PROGRAM_START_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final HostClock clock;
@@ -65,29 +72,35 @@ public final class TapeOrder implements RecallLane {
     /** A cartridge of a store. */
     record Tape(ArchiveStore store, String barcode) {}
 
-    /** Where a file goes on in one store. */
+    /** The address in one store at which the reading of a file continues. */
     record Spot(ArchiveStore store, Address address) {
         Tape tape() {
             return new Tape(store, address.barcode());
         }
     }
 
-    /** How good it is to read from a cartridge now, the best first. */
+    /** How suitable a cartridge is for reading now, from best to worst. */
     enum Reach {
         LOADED,
         PRESENT,
         SUSPECT,
-        /** Not in the library, or it has just failed to load. */
+        /** The cartridge is not in the library, or has just failed to load. */
         ABSENT
     }
 
-    /** A file. Its fields are guarded by the order; those of an entry that is taken belong to the visit. */
+    /**
+     * A file in the order. The lock of the {@link TapeOrder} guards its fields, except while a visit has taken the
+     * entry and owns them.
+     */
     static final class Entry {
         final OfflineFile file;
         final long sinceNanos;
         final List<Spot> spots;
 
-        /** Parts that could not be read, and why. Without it, two damaged copies would be tried in turn for ever. */
+        /**
+         * The parts that could not be read, with the reasons. Without this map, two damaged copies would be tried
+         * alternately forever.
+         */
         final Map<String, String> damaged = new ConcurrentHashMap<>();
 
         boolean program;
@@ -102,19 +115,19 @@ public final class TapeOrder implements RecallLane {
         }
     }
 
-    /** An entry, and where a visit finds it. */
+    /** An entry, and the address at which a visit reads it. */
     record Stop(Entry entry, Spot spot) {}
 
     /**
-     * What is to be done now.
+     * The decision about what to read next.
      *
-     * @param tape to visit; null if none
-     * @param absent files whose cartridges are all absent
-     * @param gathering whether files wait only because more may come
+     * @param tape the cartridge to visit; null if there is none
+     * @param absent the files whose cartridges are all absent
+     * @param gathering whether files are waiting only because more requests may come
      */
     record Choice(@Nullable Tape tape, List<Stop> stops, List<Stop> absent, boolean gathering) {}
 
-    /** @param loadable whether this agent has the drives of a store */
+    /** @param loadable returns whether this agent has the drives of a store */
     public TapeOrder(HostClock clock, Predicate<ArchiveStore> loadable) {
         this.clock = clock;
         this.loadable = loadable;
@@ -129,7 +142,10 @@ public final class TapeOrder implements RecallLane {
         return entry != null;
     }
 
-    /** Returns false also if there is no room, or none of its cartridges can be loaded here. */
+    /**
+     * Adds a file to the order. Returns false if it need not come from tape, if the order is full, or if none of its
+     * cartridges can be loaded on this host.
+     */
     @Override
     public boolean add(OfflineFile file, @Nullable UnloadedException stop, boolean program) throws IOException {
         OnTapeException next = (OnTapeException) stop;
@@ -175,7 +191,7 @@ public final class TapeOrder implements RecallLane {
         return entries.size();
     }
 
-    /** How many files can come from a store. */
+    /** Returns how many of the files can be read from a store. */
     public synchronized long size(ArchiveStore store) {
         return entries.values().stream()
                 .filter(entry -> entry.spots.stream().anyMatch(spot -> spot.store.id() == store.id()))
@@ -189,11 +205,11 @@ public final class TapeOrder implements RecallLane {
     }
 
     /**
-     * Begins the next visit, which {@link #end} ends.
+     * Chooses the next cartridge and begins its visit. The caller ends the visit with {@link #end}.
      *
-     * @param reach of all {@link #tapes}; those that it lacks have come since
-     * @param drives whether its library has a drive for one more visit
-     * @param room for staging
+     * @param reach the reach of all {@link #tapes}; a cartridge that is missing from it was added later
+     * @param drives returns whether a cartridge's library has a drive for one more visit
+     * @param room the space that is available for staging
      */
     synchronized Choice begin(Map<Tape, Reach> reach, Predicate<Tape> drives, Room room) {
         long now = clock.nanoTime();
@@ -219,7 +235,10 @@ public final class TapeOrder implements RecallLane {
         return new Choice(best, take(Objects.requireNonNull(waiting.get(best))), absent, false);
     }
 
-    /** The head start of programs, and of a cartridge that is loaded, is limited: so nothing waits for ever. */
+    /**
+     * Returns whether one cartridge is due before another. Programs and loaded cartridges get only a limited head
+     * start, so nothing waits forever.
+     */
     private static boolean isBefore(List<Stop> one, List<Stop> other, Map<Tape, Reach> reach) {
         return due(one, reach) - due(other, reach) < 0;
     }
@@ -235,7 +254,7 @@ public final class TapeOrder implements RecallLane {
         return reach.get(stops.getFirst().spot.tape()) == Reach.LOADED ? due - TURN_NANOS : due;
     }
 
-    /** By the best cartridge of each file, the oldest first. */
+    /** Returns the files that can be read now, grouped by the best cartridge of each file, oldest first. */
     @GuardedBy("this")
     private Map<Tape, List<Stop>> waiting(Map<Tape, Reach> reach, Room room, List<Stop> absent) {
         long now = clock.nanoTime();
@@ -261,12 +280,15 @@ public final class TapeOrder implements RecallLane {
                 .toList();
     }
 
-    /** What has come for a cartridge since its visit began. */
+    /** Takes the files that were requested from a cartridge since its visit began. */
     synchronized List<Stop> more(Tape tape, Map<Tape, Reach> reach, Room room) {
         return take(waiting(reach, room, new ArrayList<>()).getOrDefault(tape, List.of()));
     }
 
-    /** How long a program has waited for another cartridge that could be loaded; 0 if none does. */
+    /**
+     * Returns the longest time that a program has waited for another cartridge that could be loaded, or 0 if no program
+     * waits.
+     */
     synchronized long programWaitNanos(Map<Tape, Reach> reach, Room room) {
         long now = clock.nanoTime();
         Map<Tape, List<Stop>> waiting = waiting(reach, room, new ArrayList<>());
@@ -279,14 +301,17 @@ public final class TapeOrder implements RecallLane {
                 .orElse(0);
     }
 
-    /** A file that was taken goes on at another place. A store in which it was damaged is left out. */
+    /**
+     * Returns a taken file to the order, to be continued at another address. A store in which the file was damaged is
+     * no longer considered.
+     */
     synchronized void move(Stop stop, Spot next) {
         stop.entry.spots.removeIf(spot -> spot.store == next.store || spot.store == stop.spot.store);
         stop.entry.spots.addFirst(next);
         stop.entry.taken = false;
     }
 
-    /** A file that was taken waits again, at first for a time. */
+    /** Returns a taken file to the order. It is not read again before the pause is over. */
     synchronized void putBack(Entry entry, long pauseNanos) {
         entry.taken = false;
         entry.notBeforeNanos = clock.nanoTime() + pauseNanos;
@@ -304,7 +329,7 @@ public final class TapeOrder implements RecallLane {
         return List.copyOf(visited);
     }
 
-    /** The files that wait for a cartridge, or for room. */
+    /** Returns the files that wait for an absent cartridge or for free space. */
     synchronized List<Entry> stuck(Map<Tape, Reach> reach, Room room) {
         return entries.values().stream()
                 .filter(entry -> !entry.taken)

@@ -40,11 +40,11 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
 
 /**
- * Stages the files of a {@link TapeOrder}. One thread calls {@link #poll}, which begins a {@link TapeVisit} for each
- * drive that has none.
+ * Stages the files of a {@link TapeOrder}. One thread calls {@link #poll}, which starts a {@link TapeVisit} for each
+ * free drive.
  */
 public final class TapeRecalls {
-    /** A cartridge that could not be loaded or read counts as absent for so long at first, so other copies are used. */
+    /** How long a cartridge counts as absent after its first failure to load or read, so that other copies are used. */
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -54,7 +54,7 @@ public final class TapeRecalls {
     final TapeOrder order;
     final Libraries libraries;
 
-    /** How many requests were given up. */
+    /** The number of requests that have failed for good. */
     final AtomicLong failed = new AtomicLong();
 
     private final BiConsumer<String, Runnable> start;
@@ -65,8 +65,8 @@ public final class TapeRecalls {
     private long reviewedNanos;
 
     /**
-     * @param start starts a thread with a name
-     * @param writable whether this agent may change the control data of a store
+     * @param start starts a thread with the given name
+     * @param writable returns whether this agent may change the control data of a store
      */
     public TapeRecalls(
             Staging staging,
@@ -88,12 +88,16 @@ public final class TapeRecalls {
         return order.visited().isEmpty();
     }
 
-    /** Whether all files that it was given so far are staged. */
+    /** Returns whether all files that were requested so far are staged. */
     public boolean isComplete() {
         return order.size() == 0 && failed.get() == 0;
     }
 
-    /** @return whether files are being read, or will be without an administrator */
+    /**
+     * Starts the visits that are due.
+     *
+     * @return whether files are being read, or will be read without help from an administrator
+     */
     public boolean poll() throws FsException, IOException {
         staging.onlineReads().poll();
         if (staging.clock().nanoTime() - reviewedNanos >= REVIEW_NANOS) {
@@ -135,19 +139,22 @@ public final class TapeRecalls {
         return free;
     }
 
-    /** A second visit never waits for a drive: the first would give way to it, and its cartridge be loaded twice. */
+    /**
+     * Returns the number of idle drives. A second visit starts only if one is idle; otherwise the first visit would
+     * give way to it, and its cartridge would be loaded twice.
+     */
     private static long idleDrives(Library library) {
         return library.state().drives().stream()
                 .filter(drive -> drive.use() == LibraryState.Use.IDLE)
                 .count();
     }
 
-    /** How many visits have a drive of a library. */
+    /** Returns the counter of the visits that have a drive in a library. */
     AtomicInteger reading(String library) {
         return reading.computeIfAbsent(library, _ -> new AtomicInteger());
     }
 
-    /** Of all cartridges that files wait for. Any thread. */
+    /** Returns the reach of each cartridge that files wait for. Any thread may call it. */
     Map<Tape, Reach> reach() throws IOException {
         Map<Tape, Reach> reach = new HashMap<>();
         Map<ArchiveStore, Set<String>> present = new HashMap<>();
@@ -174,7 +181,7 @@ public final class TapeRecalls {
         return record != null && record.state() == CartridgeRecord.State.DISABLED;
     }
 
-    /** Why a cartridge is not read, unless it only has to be inserted; else empty. */
+    /** Returns why a cartridge cannot be read, or an empty string if it only has to be inserted. */
     private String obstacle(Tape tape) throws IOException {
         String ofLibrary = libraries.of(tape.store()).obstacle(tape.barcode());
         if (isDisabled(tape)) {
@@ -186,7 +193,10 @@ public final class TapeRecalls {
                 : "";
     }
 
-    /** The library reports its failure itself, and a store in another library may have the files. */
+    /**
+     * Returns the barcodes in a library, or none if the library fails. It reports the failure itself, and a store in
+     * another library may have the files.
+     */
     private static Set<String> barcodes(Library library) {
         try {
             return library.barcodes();
@@ -210,7 +220,7 @@ public final class TapeRecalls {
         }
     }
 
-    /** Asks for the cartridges that files wait for. */
+    /** Asks the operator for the absent cartridges that files wait for, and reports those files. */
     private void report(List<Stop> absent) throws IOException {
         Map<Tape, Stop> wanted = new LinkedHashMap<>();
         absent.forEach(stop -> wanted.putIfAbsent(stop.spot().tape(), stop));
@@ -238,8 +248,8 @@ public final class TapeRecalls {
     }
 
     /**
-     * Files that cannot be read for now leave the order, and come again from the volume's queue if they are still
-     * requested: meanwhile they may have been removed or repacked, or another store may answer again.
+     * Removes files that cannot be read for now from the order. They come back from the volume's queue if they are
+     * still requested. Meanwhile they may have been removed or repacked, or another store may be reachable again.
      */
     private void review() throws FsException, IOException {
         VolumeIndexes indexes = staging.indexes();
@@ -247,7 +257,7 @@ public final class TapeRecalls {
             return;
         }
         List<Entry> stuck = order.stuck(reach(), staging.room());
-        // While this agent lacks the lock of a store, another process may give a cartridge up.
+        // While this agent does not hold a store's lock, another process may declare a cartridge lost.
         stuck.stream()
                 .flatMap(entry -> order.spots(entry).stream())
                 .map(Spot::store)
@@ -270,8 +280,8 @@ public final class TapeRecalls {
     }
 
     private static boolean hasMoved(Entry entry, Spot spot) throws IOException {
-        CopyLocation place = entry.file.placeIn(spot.store());
-        Address origin = place == null ? null : TapeObject.origin(place);
+        CopyLocation location = entry.file.placeIn(spot.store());
+        Address origin = location == null ? null : TapeObject.origin(location);
         TapeData data = TapeStores.data(spot.store());
         return origin == null
                 || !data.locate(origin, 0).stream().limit(1).toList().contains(spot.address())
@@ -279,7 +289,7 @@ public final class TapeRecalls {
                                 .noneMatch(piece -> piece.address().equals(spot.address()));
     }
 
-    /** Those of some files that are still requested. */
+    /** Returns the inode numbers of the given files that still have a stage request. */
     static Set<Long> requested(VolumeIndexes indexes, List<Entry> entries) throws FsException {
         Set<Long> requested = new HashSet<>();
         for (FileFacts file :

@@ -49,9 +49,12 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.library.Mount;
 
-/** Stages all that waits on one cartridge, in the order of the tape. One thread. */
+/** Stages all files that wait on one cartridge, in tape order. Not thread-safe. */
 final class TapeVisit implements TapeReader, CopyAccess {
-    /** Between two checks whether requests are still there and others wait; and for ending requests together. */
+    /**
+     * The maximum number of files in one run. Between two runs, the visit checks whether the requests still exist and
+     * whether other work waits, and ends finished requests together.
+     */
     private static final int RUN_FILES = 256;
 
     private static final long RUN_BYTES = 16 << 20;
@@ -76,7 +79,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private @Nullable CartridgeReader reader;
     private @Nullable Entry current;
 
-    /** @param marks whether damage is noted in the store */
+    /** @param marks whether to note damage in the cartridge record */
     TapeVisit(TapeRecalls recalls, Tape tape, boolean marks, List<Stop> stops) {
         this.recalls = recalls;
         this.order = recalls.order;
@@ -87,12 +90,16 @@ final class TapeVisit implements TapeReader, CopyAccess {
         this.stops = new ArrayDeque<>(stops);
     }
 
-    /** @throws IOException if the cartridge cannot be loaded, or the drive fails */
+    /**
+     * Loads the cartridge and stages its files.
+     *
+     * @throws IOException if the cartridge cannot be loaded, or the drive fails
+     */
     void run() throws IOException, FsException {
         try {
             CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
             List<Entry> entries = stops.stream().map(Stop::entry).toList();
-            // The agent of another library may have staged them.
+            // The agent of another library may already have staged these files.
             if (record == null
                     || entries.size() <= RUN_FILES
                             && TapeRecalls.requested(indexes(), entries).isEmpty()) {
@@ -154,7 +161,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         stops.addAll(all);
     }
 
-    /** The next file, and its small neighbours in the same archive. */
+    /** Returns the next file, together with the small files that follow it in the same tar file. */
     private List<Stop> nextRun() {
         List<Stop> run = new ArrayList<>();
         long bytes = 0;
@@ -171,24 +178,28 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return run;
     }
 
-    /** @return those that are online now; the others are for a job, which says what is wrong */
+    /**
+     * Stages the small files of a run together.
+     *
+     * @return the files that are online now; the others are staged one by one, which reports what is wrong
+     */
     private Set<Long> stageSmall(List<Stop> run, Set<Long> requested) throws FsException {
         List<OfflineFile> files = new ArrayList<>();
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
         for (Stop stop : run) {
             OfflineFile file = stop.entry().file;
-            CopyLocation place = file.placeIn(tape.store());
-            if (!file.simple() || place == null || !requested.contains(file.ino())) {
+            CopyLocation location = file.placeIn(tape.store());
+            if (!file.simple() || location == null || !requested.contains(file.ino())) {
                 continue;
             }
             current = stop.entry();
-            try (StoredObject object = open(new Copy(tape.store(), place))) {
+            try (StoredObject object = open(new Copy(tape.store(), location))) {
                 byte[] bytes = new byte[(int) object.size()];
                 object.readPart(0, MemorySegment.ofArray(bytes));
-                read.put(file.ino(), new SmallObjects.Contents(place, bytes));
+                read.put(file.ino(), new SmallObjects.Contents(location, bytes));
                 files.add(file);
             } catch (IOException e) {
-                // the job meets it again
+                // Staging this file by itself will get the error again, and report it.
             }
         }
         Set<Long> staged = new HashSet<>(read.keySet());
@@ -196,7 +207,11 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return staged;
     }
 
-    /** Does the first of the stops. @return false if the visit is over */
+    /**
+     * Stages the file of the first remaining stop.
+     *
+     * @return false if the visit must end
+     */
     private boolean stage(Stop stop, Mount mount) throws IOException, FsException {
         Entry entry = stop.entry();
         current = entry;
@@ -250,7 +265,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
     }
 
     /**
-     * To a program that waits for another cartridge, and to the writer. Never to requests: they would load it twice.
+     * Returns whether the visit must end. It gives way to a program that waits for another cartridge, and to the
+     * writer. It never gives way to requests, because its cartridge would then be loaded twice.
      */
     private boolean givesWay(Mount mount) throws IOException, FsException {
         long now = staging.clock().nanoTime();
@@ -262,7 +278,10 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return givesWay || staging.context().isStopped();
     }
 
-    /** A file whose request stays comes again from the volume's queue. */
+    /**
+     * Ends the stage requests of the finished files, and removes them from the order. A file whose request remains
+     * comes back from the volume's queue.
+     */
     private void endRequests() throws FsException {
         endedNanos = staging.clock().nanoTime();
         try {
@@ -287,27 +306,30 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     @Override
     public StoredObject open(Copy copy) throws IOException {
-        // The visit also knows what was damaged on the cartridges of other stores.
+        // Other tape stores are read through this visit too, because it knows which of their parts were damaged.
         return TapeStores.is(copy.store())
                 ? TapeStores.open(copy.store(), copy.place(), this)
                 : copy.store().open(copy.place());
     }
 
-    /** The search for a piece may take hours, so it gives way between two archives. */
+    /**
+     * Reads the index of one tar file. The search for a piece may take hours, so the visit can give way before each tar
+     * file.
+     */
     @Override
-    public void readIndex(long store, CopyLocation place, Address archive) throws IOException {
+    public void readIndex(long store, CopyLocation location, Address tarFile) throws IOException {
         try {
             if (givesWay(Objects.requireNonNull(mounted))) {
-                throw new OnTapeException(store, place, archive);
+                throw new OnTapeException(store, location, tarFile);
             }
         } catch (FsException e) {
-            throw new IOException("the volume fails: " + Failures.line(e), e);
+            throw new IOException("the volume has failed: " + Failures.line(e), e);
         }
-        Objects.requireNonNull(reader).readIndex(store, place, archive);
+        Objects.requireNonNull(reader).readIndex(store, location, tarFile);
     }
 
     @Override
-    public void read(long store, CopyLocation place, TapePiece piece, Member.Part part, MemorySegment to)
+    public void read(long store, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
         Map<String, String> damaged = Objects.requireNonNull(current).damaged;
         String why = damaged.isEmpty() ? null : damaged.get(piece.address() + " " + part.number());
@@ -315,7 +337,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
             throw new DamagedObjectException(why);
         }
         try {
-            Objects.requireNonNull(reader).read(store, place, piece, part, to);
+            Objects.requireNonNull(reader).read(store, location, piece, part, to);
         } catch (DamagedObjectException e) {
             damaged.put(piece.address() + " " + part.number(), String.valueOf(e.getMessage()));
             throw e;

@@ -7,21 +7,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the agent with the drives knows of a tape store, as lines of its status. None changes while the agent is idle.
+ * What the agent with the drives knows about a tape store, kept as lines of the agent's status. No line changes while
+ * the agent is idle.
  *
- * @param problem why the devices cannot be reached; else empty
- * @param alerts of the changer
- * @param loads since the agent began
+ * @param problem why the devices cannot be reached; otherwise empty
+ * @param alerts the TapeAlert flags of the changer
+ * @param loads the number of cartridge loads since the agent started
  */
 public record LibraryReport(
         String problem, List<Drive> drives, List<Flag> alerts, long loads, Stock stock, Counts counts, Queues queues) {
-    /** Of all its lines. */
+    /** The prefix of the names of all status lines of this report. */
     public static final String PREFIX = "library_";
 
     /**
+     * The status of one drive.
+     *
      * @param use one of {@code in_use}, {@code idle}, {@code drained} and {@code failed}
-     * @param cartridge its barcode; else empty
-     * @param why it has failed; else empty
+     * @param cartridge the barcode of the cartridge in the drive; otherwise empty
+     * @param why why the drive has failed; otherwise empty
      */
     public record Drive(
             String serial,
@@ -32,7 +35,7 @@ public record LibraryReport(
             long errors,
             boolean needsCleaning,
             List<Flag> alerts) {
-        /** Write protection, a locked door and cleaning. */
+        /** The TapeAlert flags that indicate no fault: write protection, a locked door and cleaning. */
         private static final Set<Integer> HARMLESS = Set.of(9, 10, 11, 20, 21);
 
         public boolean hasFailed() {
@@ -43,7 +46,7 @@ public record LibraryReport(
             return !hasFailed() && !use.equals("drained");
         }
 
-        /** The flags that point at a fault. */
+        /** Returns the TapeAlert flags that indicate a fault. */
         public List<Flag> warnings() {
             return alerts.stream()
                     .filter(flag -> !HARMLESS.contains(flag.number))
@@ -51,15 +54,15 @@ public record LibraryReport(
         }
     }
 
-    /** Of TapeAlert. */
+    /** A TapeAlert flag that a device has set. */
     public record Flag(int number, String text) {}
 
     /**
-     * Barcodes.
+     * The cartridges of the library, by barcode.
      *
-     * @param present those that can be loaded, of any store
-     * @param wanted those of this store that work waits for
-     * @param leftOut a sentence for each cartridge that is there and cannot be used
+     * @param present the cartridges that can be loaded, of any store
+     * @param wanted the cartridges of this store that work is waiting for
+     * @param leftOut one sentence for each cartridge that is in the library but cannot be used
      */
     public record Stock(
             List<String> present,
@@ -69,12 +72,12 @@ public record LibraryReport(
             List<String> leftOut) {}
 
     /**
-     * Of the store's cartridges.
+     * Totals for the store's cartridges.
      *
-     * @param free empty ones in the library; without a robot, anywhere
-     * @param suspect barcodes, also of those whose records are damaged
-     * @param lost barcodes of those that were given up, and that no repack has emptied yet
-     * @param unseen barcodes of those that a rebuild has not read
+     * @param free the number of empty cartridges in the library; without a robot, of all empty cartridges
+     * @param suspect the barcodes of suspect and disabled cartridges, and of those whose records are damaged
+     * @param lost the barcodes of the cartridges that were declared lost and that no repack has emptied yet
+     * @param unseen the barcodes of the cartridges that a rebuild has not read
      */
     public record Counts(
             long all,
@@ -86,13 +89,15 @@ public record LibraryReport(
             long bytes) {}
 
     /**
-     * @param files that wait to be written, or are being written
-     * @param dueSeconds Unix time by which their batch begins; 0 if it is due, or none waits
-     * @param recalls files
+     * The work that is waiting for the drives.
+     *
+     * @param files the number of files that wait to be written, or are being written
+     * @param dueSeconds the Unix time by which their batch begins; 0 if it is already due, or no file waits
+     * @param recalls the number of files that wait to be read
      */
     public record Queues(long files, long bytes, long dueSeconds, long recalls) {}
 
-    /** What keeps drives or cartridges from working, each as a phrase. */
+    /** Returns a short message for each problem that keeps drives or cartridges from working. */
     public List<String> failures() {
         List<String> failures = new ArrayList<>();
         if (!problem.isEmpty()) {
@@ -144,7 +149,7 @@ public record LibraryReport(
         return to.text();
     }
 
-    /** Null if the status has no such lines. */
+    /** Parses the report from an agent's status. Returns null if the status has no library lines. */
     public static @Nullable LibraryReport of(Map<String, String> status) {
         StatusLines from = new StatusLines(PREFIX, status);
         if (from.get("drives").isEmpty()) {

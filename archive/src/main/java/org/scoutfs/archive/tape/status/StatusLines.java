@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.scoutfs.libc.ShownText;
 
-/** Lines {@code NAME VALUE} of an agent's status whose names have one prefix. What is missing reads as empty or 0. */
+/**
+ * Writes or reads the {@code NAME VALUE} lines of an agent's status whose names share a prefix. A missing line reads as
+ * empty or 0.
+ */
 final class StatusLines {
     private final String prefix;
     private final Map<String, String> values;
@@ -29,7 +32,7 @@ final class StatusLines {
         return this;
     }
 
-    /** A line for each; none may be empty. */
+    /** Adds one numbered line for each text. No text may be empty. */
     StatusLines addAll(String name, List<String> texts) {
         for (int i = 0; i < texts.size(); i++) {
             add(name + "_" + i, texts.get(i));
@@ -37,7 +40,7 @@ final class StatusLines {
         return this;
     }
 
-    /** One line for all. */
+    /** Adds one line with all words, separated by spaces. */
     StatusLines addWords(String name, List<String> words) {
         return add(name, words.stream().map(word -> word.replace(' ', '?')).collect(Collectors.joining(" ")));
     }

@@ -17,12 +17,12 @@ import org.scoutfs.tape.cartridge.TarFile;
 /**
  * What the control data says about a copy on tape.
  *
- * @param barcodes of the cartridges with its pieces; none if one of these is lost
- * @param verifiedSeconds Unix time since which all its pieces were read; 0 if one never was
+ * @param barcodes the cartridges that hold its pieces; empty if one of them is lost
+ * @param verifiedSeconds the Unix time since which all its pieces have been verified; 0 if one of them never was
  */
 public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeconds) {
-    public static TapeCopy of(ArchiveStore store, CopyLocation place) throws IOException {
-        Address origin = TapeObject.origin(place);
+    public static TapeCopy of(ArchiveStore store, CopyLocation location) throws IOException {
+        Address origin = TapeObject.origin(location);
         List<TapePiece> pieces =
                 origin == null ? List.of() : TapeStores.data(store).pieces(origin);
         Address unread = origin == null || !pieces.isEmpty()
@@ -37,8 +37,8 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
         for (TapePiece piece : pieces) {
             CartridgeRecord cartridge =
                     Objects.requireNonNull(TapeStores.data(store).cartridgeOf(piece.address()));
-            TarFile archive = TapeStores.data(store).archive(piece.address());
-            boolean read = archive != null && archive.written().seconds() <= cartridge.verifiedSeconds();
+            TarFile tarFile = TapeStores.data(store).archive(piece.address());
+            boolean read = tarFile != null && tarFile.written().seconds() <= cartridge.verifiedSeconds();
             barcodes.add(cartridge.barcode());
             suspect |= !cartridge.isTrusted();
             verified = Math.min(verified, read ? cartridge.verifiedSeconds() : 0);
@@ -50,7 +50,7 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
         return barcodes.isEmpty();
     }
 
-    /** A phrase. */
+    /** Returns a short description for users, such as "on A00001, suspect". */
     public String text() {
         return isMissing()
                 ? "its cartridge or index is lost"

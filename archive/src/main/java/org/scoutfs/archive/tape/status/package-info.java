@@ -1,4 +1,4 @@
-/** What is known of the drives, cartridges and copies of a tape store, for commands on any host. */
+/** The status of the drives, cartridges and copies of a tape store, for commands on any host. */
 @NullMarked
 package org.scoutfs.archive.tape.status;
 

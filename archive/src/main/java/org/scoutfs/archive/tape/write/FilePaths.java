@@ -15,7 +15,8 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /**
- * Paths from the root for the files of one round. A directory that is moved meanwhile keeps its old one. One thread.
+ * Builds the paths, relative to the root, of the files in one round of a batch. A directory that is moved meanwhile
+ * keeps its old path. Not thread-safe.
  */
 final class FilePaths {
     private static final int MAX_CHARS = 8192;
@@ -24,7 +25,7 @@ final class FilePaths {
     private final Map<Long, String> paths = new HashMap<>(Map.of(Volume.ROOT, ""));
     private final Set<Long> asked = new HashSet<>(Set.of(Volume.ROOT));
 
-    /** Reads the directories above some files. */
+    /** Reads the names of all directories above the given files. */
     void read(VolumeIndexes indexes, List<FileFacts> files) throws FsException {
         for (List<FileFacts> level = files; !level.isEmpty(); ) {
             List<Long> parents = level.stream()
@@ -39,7 +40,9 @@ final class FilePaths {
         }
     }
 
-    /** With a slash at its end; null if the way to the root is not known, or is longer than tar could follow. */
+    /**
+     * Returns the path of a directory with a trailing slash, or null if the path is not known or is too long for tar.
+     */
     @Nullable
     String directory(long ino) {
         Deque<Long> way = new ArrayDeque<>();

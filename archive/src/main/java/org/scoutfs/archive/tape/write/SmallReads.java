@@ -18,13 +18,13 @@ import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Reads the small files of a list ahead of the writer of a tape, on the threads that copy: one at a time, the latency
- * of the data device would stop the tape. One thread calls.
+ * Reads the small files of a list ahead of the tape writer, in parallel on the copy threads. If they were read one at a
+ * time, the latency of the data device would stop the tape. Not thread-safe.
  */
 final class SmallReads implements AutoCloseable {
     private static final int TOGETHER = 16;
 
-    /** At most 128 MiB. */
+    /** The number of groups of files that are read ahead. They take at most 128 MiB. */
     private static final int GROUPS_AHEAD = 8;
 
     private final Volume volume;
@@ -36,7 +36,7 @@ final class SmallReads implements AutoCloseable {
     private int begun;
     private int taken;
 
-    /** @param inos in the order in which they are taken */
+    /** @param inos the files, in the order in which {@link #next} returns them */
     SmallReads(Volume volume, String recordName, ExecutorService threads, List<Long> inos) {
         this.volume = volume;
         this.recordName = recordName;
@@ -44,7 +44,7 @@ final class SmallReads implements AutoCloseable {
         this.inos = inos;
     }
 
-    /** The next file of the list; null if it has to be opened. */
+    /** Returns the next file of the list, or null if it could not be read ahead and the caller has to open it. */
     @Nullable
     SmallFile next() throws FsException, IOException {
         if (taken % TOGETHER == 0) {

@@ -43,11 +43,14 @@ import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.cartridge.Transfer;
 
 /**
- * Writes the files of a {@link TapeQueue} for as long as enough of them wait, grouped by directory. A file gets its
- * result when the drive has confirmed its last piece; those without one go back into the queue. One thread.
+ * Writes the files of a {@link TapeQueue}, grouped by directory, for as long as enough of them wait. A file gets its
+ * result when the drive has confirmed its last piece; files without a result go back into the queue. Not thread-safe.
  */
 final class TapeBatch implements AutoCloseable {
-    /** So many are sorted by directory. The drive's buffer lasts while their names are read. */
+    /**
+     * The number of files that are sorted by directory in one round. The drive's buffer lasts while that many names are
+     * read.
+     */
     private static final int ROUND_FILES = 20_000;
 
     private final Volume volume;
@@ -62,16 +65,20 @@ final class TapeBatch implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment buffer = arena.allocate(ArchiveStore.PART_BYTES, VolumeFile.BLOCK);
 
-    /** Taken from the queue, and without a result. */
+    /** The files that were taken from the queue and have no result yet. */
     private final Map<Long, Item> taken = new LinkedHashMap<>();
 
-    /** As they were when they were read. */
+    /** The state of each written file at the time when it was read. */
     private final Map<Long, VolumeFile.State> written = new HashMap<>();
 
-    /** The confirmed pieces of a file that is not complete. They outlive a batch that fails. */
+    /** The confirmed pieces of a file that is not completely written. They are kept when a batch fails. */
     record Pieces(Address origin, List<Member> members) {}
 
-    /** @param directory null if it is not known */
+    /**
+     * A queued file with its name.
+     *
+     * @param directory the path of its directory; null if it is not known
+     */
     private record Named(Item item, @Nullable String directory, String name, FileStat stat) {
         boolean isSmall() {
             return stat.size() <= PackWriter.FILE_BYTES;
@@ -98,7 +105,11 @@ final class TapeBatch implements AutoCloseable {
         this.stop = stop;
     }
 
-    /** Adds the oldest files of the queue, which it may have to share with so many drives. */
+    /**
+     * Takes the oldest files from the queue and adds them to the writer.
+     *
+     * @param drives the number of drives that may share the queue
+     */
     void writeRound(CartridgeWriter writer, int drives) throws FsException, IOException {
         List<Item> items = queue.take(ROUND_FILES, drives);
         items.forEach(item -> taken.put(item.ino(), item));
@@ -180,13 +191,18 @@ final class TapeBatch implements AutoCloseable {
         }
     }
 
-    /** @return {@link Outcome.IN_FLIGHT} if it is on its way */
+    /**
+     * Adds one file to the writer.
+     *
+     * @return {@link Outcome#IN_FLIGHT} if the file was added and now waits for its confirmation
+     */
     private Result add(CartridgeWriter writer, Named file, VolumeFile.State state, TapeContents contents)
             throws FsException, IOException {
         long ino = file.item.ino();
         catalog.beforeFile(writer, stop);
         if (begun.containsKey(ino)) {
-            // going on reads all that is on tape already: not with each attempt that finds no cartridge or drive
+            // Loads a cartridge first. Resuming rereads all that is already on tape, which would be wasted if there is
+            // no cartridge or drive.
             writer.cartridge();
         }
         Transfer transfer = transfer(describe(file, state), contents);
@@ -221,7 +237,10 @@ final class TapeBatch implements AutoCloseable {
                 new WallTime(stat.atime().seconds(), stat.atime().nanos()));
     }
 
-    /** A file may be larger than what is written between two failures. */
+    /**
+     * Returns a transfer that resumes after the file's confirmed pieces, if possible. Otherwise a file that is larger
+     * than what gets written between two failures would never finish.
+     */
     private Transfer transfer(SourceFile file, TapeContents contents) {
         Pieces before = begun.get(file.inode());
         SourceFile then = before == null ? null : before.members.getFirst().file();
@@ -232,23 +251,26 @@ final class TapeBatch implements AutoCloseable {
             try {
                 return Transfer.resume(contents, before.members, before.origin);
             } catch (IOException e) {
-                // it begins anew
+                // The file is written again from its start.
             }
         }
         begun.remove(file.inode());
         return new Transfer(file, contents);
     }
 
-    /** As {@link CartridgeWriter.Listener}. */
-    void confirmed(Label label, TarFile archive) {
-        for (Member member : archive.members()) {
+    /**
+     * Gives a result to each file whose last piece is in a confirmed tar file. Implements
+     * {@link CartridgeWriter.Listener}.
+     */
+    void confirmed(Label label, TarFile tarFile) {
+        for (Member member : tarFile.members()) {
             long ino = member.file().inode();
             VolumeFile.State state = written.get(ino);
             if (state == null || member.isVoid() || member.file().kind() != SourceFile.Kind.USER) {
                 continue;
             }
             Pieces pieces = member.piece() == 0
-                    ? new Pieces(Address.of(label, archive.place(), member.offset()), new ArrayList<>())
+                    ? new Pieces(Address.of(label, tarFile.place(), member.offset()), new ArrayList<>())
                     : Objects.requireNonNull(begun.get(ino), "pieces are confirmed in order");
             pieces.members.add(member);
             if (member.isLastPiece()) {

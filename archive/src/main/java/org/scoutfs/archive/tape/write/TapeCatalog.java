@@ -20,14 +20,18 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * When the catalog of a tape store goes to tape. Only a new state is a reason, or a cartridge that gets files and has
- * no copy yet: so an idle agent moves no tape. The thread of the first writer, but for what says otherwise.
+ * Decides when the catalog of a tape store is written to tape: only for a new state, or for a cartridge that receives
+ * files and has no copy yet. An idle agent therefore moves no tape. Only the first writer's thread calls it, unless a
+ * method says otherwise.
  */
 public final class TapeCatalog implements StateListener {
-    /** The name under which its failures are reported as those of the store. */
+    /** The task name under which failures to write the catalog are reported as troubles of the store. */
     private static final String TASK = "tape catalog";
 
-    /** How soon a copy is missed whose cartridge has become suspect. Each check is a request to the warm place. */
+    /**
+     * The time between two checks whether the cartridge with the last copy has become suspect. Each check is a request
+     * to the warm place.
+     */
     private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -43,14 +47,15 @@ public final class TapeCatalog implements StateListener {
     private volatile CatalogOnTape.@Nullable Copy last;
 
     /**
-     * How often files on tape have got records, and how many of these times the latest state and the last copy have.
+     * Counts how often files on tape have received records. The next two fields hold the counts that the latest state
+     * and the last copy include.
      */
     private final AtomicLong records = new AtomicLong();
 
     private volatile long recordsOfLatest;
     private long recordsOfLast;
 
-    /** The latest state when the last copy was begun. */
+    /** The state that was the latest when the last copy was begun. */
     private volatile @Nullable CatalogState served;
 
     private volatile boolean known;
@@ -61,13 +66,13 @@ public final class TapeCatalog implements StateListener {
     private long failedNanos;
     private @Nullable Label covered;
 
-    /** Sees to it that the cartridge of one writer has the catalog. */
+    /** Makes sure that the cartridge of one writer has a copy of the catalog. */
     @FunctionalInterface
     interface Keeper {
         void beforeFile(CartridgeWriter writer, BooleanSupplier stop) throws IOException;
     }
 
-    /** @param once whether states wait for {@link #hurry} */
+    /** @param once whether new states are written only after {@link #hurry} was called */
     TapeCatalog(ArchiveStore store, TapeSettings settings, boolean once, Host host, AgentLog log) {
         this.store = store;
         this.copies = new CatalogOnTape(store, host);
@@ -77,7 +82,7 @@ public final class TapeCatalog implements StateListener {
         this.waitNanos = TimeUnit.SECONDS.toNanos(settings.waitSeconds());
     }
 
-    /** Files on tape have got their records, and these are committed. Any thread. */
+    /** Notes that files on tape have received their records, and that these are committed. Any thread may call it. */
     void recorded() {
         records.incrementAndGet();
     }
@@ -93,19 +98,22 @@ public final class TapeCatalog implements StateListener {
         recordsOfLatest = recordsBefore;
     }
 
-    /** From now on a new state does not wait. Any thread. */
+    /** Makes every new state due at once from now on. Any thread may call it. */
     public void hurry() {
         urgent = true;
     }
 
-    /** Whether the latest state is known to be on tape, or there is none. Any thread. */
+    /** Returns whether the latest state is known to be on tape, or there is no state. Any thread may call it. */
     public boolean isCurrent() {
         CatalogState state = latest;
         CatalogOnTape.Copy copy = last;
         return state == null || copy != null && isCopied(state, copy);
     }
 
-    /** Why the last copy has failed for a reason of the warm place; null if it has not. Any thread. */
+    /**
+     * Returns why the catalog could not be read from the warm place for the last copy, or null if it could. Any thread
+     * may call it.
+     */
     public @Nullable IOException unreadable() {
         return unreadable;
     }
@@ -116,7 +124,11 @@ public final class TapeCatalog implements StateListener {
         return copy == null ? "" : "tape_catalog_time " + copy.stateSeconds() + "\n";
     }
 
-    /** @param writing whether files are being written: then the drive is not stopped for each batch's records */
+    /**
+     * Returns whether the catalog should be written to tape now.
+     *
+     * @param writing whether files are being written; the drive is then not stopped for the records of each batch
+     */
     boolean isDue(boolean writing) throws IOException {
         long recorded = recordsOfLatest;
         CatalogState state = latest;
@@ -157,8 +169,8 @@ public final class TapeCatalog implements StateListener {
     }
 
     /**
-     * For a further writer, on any thread. It only gives each cartridge its first copy, and leaves failures to the
-     * first writer.
+     * Returns the keeper for an additional writer, which may run on any thread. It only gives each cartridge its first
+     * copy, and leaves failures to the first writer.
      */
     Keeper ofFurtherWriter() {
         Set<Label> seen = new HashSet<>();
@@ -170,18 +182,18 @@ public final class TapeCatalog implements StateListener {
                 try {
                     copies.write(writer, stop);
                 } catch (CatalogOnTape.SourceException _) {
-                    // The files are restored from the indexes.
+                    // Without the catalog, a rebuild still finds the files in the indexes.
                 }
             }
         };
     }
 
-    /** Whether the latest state has the records of all files that were written, and is not on tape yet. */
+    /** Returns whether the latest state has the records of all written files, and is not on tape yet. */
     boolean hasNewRecords() {
         return recordsOfLatest > recordsOfLast && recordsOfLatest == records.get();
     }
 
-    /** Whether a state can be expected soon after a batch. */
+    /** Returns whether a new state can be expected soon after a batch. */
     boolean followsBatches() {
         return !once && !urgent && latest != null && !isPutOff();
     }
@@ -190,7 +202,10 @@ public final class TapeCatalog implements StateListener {
         return urgent;
     }
 
-    /** Before each file of the first writer. */
+    /**
+     * Writes the catalog if it is due or the writer's cartridge has no copy. The first writer calls it before each
+     * file.
+     */
     void writeIfNeeded(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         if (latest == null || isPutOff()) {
             return;
@@ -202,14 +217,14 @@ public final class TapeCatalog implements StateListener {
         covered = unreadable == null && !stop.getAsBoolean() ? label : null;
     }
 
-    /** A catalog that cannot be read is reported, and holds up no file. */
+    /** Writes the catalog to tape. A catalog that cannot be read is reported, and does not delay any file. */
     void write(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         long recorded = recordsOfLatest;
         CatalogState before = latest;
         try {
             copies.write(writer, stop);
             check();
-            // even if the store had another latest state: this one must not be asked for again and again
+            // Counts as written even if the store had a different latest state, or it would be due again and again.
             served = before;
             recordsOfLast = recorded;
             writtenNanos = clock.nanoTime();

@@ -15,7 +15,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Contents;
 
-/** The bytes of a file for a cartridge, read a part at a time. One thread. */
+/** Supplies the bytes of a file to a cartridge writer, reading one part at a time. Not thread-safe. */
 abstract class TapeContents implements Contents {
     private static final long PART = ArchiveStore.PART_BYTES;
 
@@ -27,7 +27,7 @@ abstract class TapeContents implements Contents {
     private MemorySegment part = MemorySegment.NULL;
     private long partNumber = -1;
 
-    /** @param buffer has a part, and is aligned to blocks */
+    /** @param buffer must have room for one part, and be aligned to blocks */
     private TapeContents(long size, boolean summed, MemorySegment buffer, BooleanSupplier stop) {
         this.size = size;
         this.summed = summed;
@@ -35,7 +35,7 @@ abstract class TapeContents implements Contents {
         this.stop = stop;
     }
 
-    /** The file is not at the version that its member names. */
+    /** The file no longer has the data version that its member names. */
     static final class ChangedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -63,7 +63,10 @@ abstract class TapeContents implements Contents {
         return (int) count;
     }
 
-    /** A file of one part is stored even if it is a hole: its digest is then that of any store. */
+    /**
+     * Returns the next offset that holds data. A file of only one part is stored even if it is a hole, so that its
+     * digest is the same as in any other store.
+     */
     @Override
     public final long nextData(long offset) throws IOException {
         return size <= PART ? offset : nextStored(offset);
@@ -77,7 +80,7 @@ abstract class TapeContents implements Contents {
     @Override
     public void checkUnchanged() throws IOException {}
 
-    /** Read whole, at one version. */
+    /** Returns contents that were already read completely, at one data version. */
     static TapeContents of(byte[] contents) {
         return new TapeContents(contents.length, true, MemorySegment.NULL, () -> false) {
             @Override
@@ -92,7 +95,7 @@ abstract class TapeContents implements Contents {
         };
     }
 
-    /** An object of another store. */
+    /** Returns contents that are read from a copy in another store. */
     static TapeContents of(CopyReader object, MemorySegment buffer, BooleanSupplier stop) {
         boolean summed = ContentsSum.isAffordable(object.size(), object.size() - object.storedBytes(), false);
         return new TapeContents(object.size(), summed, buffer, stop) {
@@ -109,7 +112,10 @@ abstract class TapeContents implements Contents {
         };
     }
 
-    /** An open file. Its failures are the causes of those that this throws. */
+    /**
+     * Returns contents that are read from an open file. A failure of the file becomes the cause of the IOException that
+     * they throw.
+     */
     static TapeContents of(
             OnlineReads reads,
             VolumeFile file,
@@ -135,7 +141,7 @@ abstract class TapeContents implements Contents {
                 return into.asSlice(0, bytes);
             }
 
-            // It may have been released since it was opened, and its recall may need the writer's drive.
+            // The file may have been released since it was opened, and its recall may need the writer's drive.
             private void requireOnline() throws IOException {
                 try {
                     if (file.state().offline() > state.offline()) {
@@ -148,7 +154,7 @@ abstract class TapeContents implements Contents {
 
             @Override
             long nextStored(long offset) throws IOException {
-                // seeking waits behind a program that waits to change it
+                // A seek would block behind a program that waits to change the released file.
                 requireOnline();
                 try {
                     long data = file.nextData(offset);

@@ -34,26 +34,32 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
- * The writer of a tape store. The archiver queues files and collects the results; one other thread calls {@link #turn},
- * which takes as long as there is something to write. A large backlog gets further writers. So hours of writing hold up
- * neither other stores nor the catalog.
+ * The writer of a tape store. The archiver queues files and collects the results. A separate thread calls
+ * {@link #turn}, which lasts as long as there is something to write, so hours of writing delay neither other stores nor
+ * the catalog. A large backlog gets additional writers.
  */
 public final class TapeCopies implements StoreWriter {
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** So long it keeps the drive after a batch for the state with its records, which would else need another load. */
+    /**
+     * How long the writer keeps its drive after a batch, waiting for the state with the batch's records. Writing that
+     * state later would need another load.
+     */
     private static final long STATE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** Enough to pass a bad cartridge and try the next. */
+    /**
+     * The number of consecutive failures that a waiting caller tolerates. It is high enough to get past a bad cartridge
+     * and try the next.
+     */
     private static final int MAX_FAILURES = 4;
 
-    /** So many files get their records at a time. */
+    /** The maximum number of files that get their records at a time. */
     private static final int RECORDS = 16_384;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The name under which its failures are reported as those of the store. */
+    /** The task name under which write failures are reported as troubles of the store. */
     private static final String TASK = "tape";
 
     private final TapeQueue queue;
@@ -74,7 +80,7 @@ public final class TapeCopies implements StoreWriter {
     private volatile boolean writing;
     private volatile @Nullable IOException failure;
 
-    /** In a row, with no archive confirmed in between. */
+    /** The number of consecutive failures, with no tar file confirmed in between. */
     private volatile int failures;
 
     private volatile long notBeforeNanos;
@@ -117,7 +123,7 @@ public final class TapeCopies implements StoreWriter {
         }
     }
 
-    /** A file that was added while it was being written may fill a batch now. */
+    /** Updates the sizes of queued files. A file that was still growing when it was queued may fill a batch now. */
     @Override
     public void changed(List<Long> inos) throws FsException {
         for (FileStatus file :
@@ -141,7 +147,7 @@ public final class TapeCopies implements StoreWriter {
         return queue.collect(RECORDS);
     }
 
-    /** A batch is too costly to begin for a state of the catalog. */
+    /** Does not start a batch, because that is too costly just for a state of the catalog. */
     @Override
     public void flush() {
         flushing = false;
@@ -163,7 +169,7 @@ public final class TapeCopies implements StoreWriter {
         catalog.recorded();
     }
 
-    /** The queue stays: its files may be on tape already. */
+    /** Keeps the queue, because its files may already be on tape. */
     @Override
     public void close() {
         flushing = false;
@@ -173,18 +179,19 @@ public final class TapeCopies implements StoreWriter {
         return catalog;
     }
 
-    /** What waits for it, and so many recalls. Any thread. */
+    /** Returns the status of the write queue, together with the given number of recalls. Any thread may call it. */
     public LibraryReport.Queues queues(long recalls) {
         return queue.report(recalls);
     }
 
-    /** Any thread. */
+    /** Returns whether any writer is at work. Any thread may call it. */
     public boolean isWriting() {
         return writing || furtherWriters.get() > 0;
     }
 
     /**
-     * Starts a further writer if a batch waits for it, and it would get a drive and a cartridge. One thread calls it.
+     * Starts an additional writer if a whole batch is waiting, and a drive and a cartridge are available. Only one
+     * thread calls it.
      */
     public void addWriter(Consumer<Runnable> start, BooleanSupplier stop) throws IOException {
         if (writing
@@ -205,7 +212,10 @@ public final class TapeCopies implements StoreWriter {
         }
     }
 
-    /** {@code scoutfs tape write}: begins a batch, and waits until the files that wait now have their results. */
+    /**
+     * Implements {@code scoutfs tape write}: starts a batch, and waits until all files that are now queued have their
+     * results.
+     */
     public void writeNow(Consumer<String> print, Consumer<String> progress, BooleanSupplier stop)
             throws IOException, InterruptedException {
         Set<Long> files = queue.makeDue();
@@ -228,15 +238,15 @@ public final class TapeCopies implements StoreWriter {
     }
 
     /**
-     * Writes if a batch or the catalog is due. A failure is reported, and a later turn tries again.
+     * Writes to tape if a batch or the catalog is due. A failure is reported, and a later call tries again.
      *
-     * @param stop when true, what was written is confirmed, and the turn ends
+     * @param stop when it returns true, what was written is confirmed and the call returns
      */
     public void turn(BooleanSupplier stop) {
         turn(queue.isDue(flushing), stop);
     }
 
-    /** As {@link #turn}, and leaves the files in their queue. */
+    /** Writes the catalog like {@link #turn} if it is due, but leaves the files in their queue. */
     public void turnOfCatalog(BooleanSupplier stop) {
         turn(false, stop);
     }
@@ -259,7 +269,7 @@ public final class TapeCopies implements StoreWriter {
                     } else if (batchFollows) {
                         libraries.of(store).keepLoaded(libraries.writers(store).last());
                     } else if (failure != null && queue.size() == 0) {
-                        // the failure was that of a copy of the catalog which is no longer needed
+                        // The failure concerned a copy of the catalog that is no longer needed.
                         recovered();
                     }
                 },
@@ -277,7 +287,7 @@ public final class TapeCopies implements StoreWriter {
         } catch (IOException e) {
             failed(e, stop);
         } catch (FsException e) {
-            failed(new IOException("the volume fails: " + Failures.line(e), e), stop);
+            failed(new IOException("the volume has failed: " + Failures.line(e), e), stop);
         }
     }
 
@@ -300,7 +310,10 @@ public final class TapeCopies implements StoreWriter {
         }
     }
 
-    /** Writes the state with the records of a batch if that comes soon. Returns true if the next batch is due first. */
+    /**
+     * Waits briefly for the state with the records of a batch, and writes it to tape. Returns true if the next batch
+     * becomes due first.
+     */
     private boolean awaitState(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
         long start = host.clock().nanoTime();
         while (catalog.followsBatches()
@@ -326,7 +339,7 @@ public final class TapeCopies implements StoreWriter {
         return false;
     }
 
-    /** It ends with the backlog, and when other work waits for a drive. */
+    /** Runs an additional writer. It stops when the backlog is gone, or when other work waits for a drive. */
     private void writeFurther(BooleanSupplier stop) throws FsException, IOException {
         try (TapeBatch batch = batch(catalog.ofFurtherWriter(), stop);
                 CartridgeWriter writer = writer(batch, stop).withOwnCartridges()) {
@@ -336,7 +349,7 @@ public final class TapeCopies implements StoreWriter {
             }
             writer.confirm();
         } catch (NoCartridgeException e) {
-            // The first writer reports that, if it has none either.
+            // The first writer reports the lack of cartridges, if it has none either.
         }
     }
 
@@ -349,11 +362,11 @@ public final class TapeCopies implements StoreWriter {
     }
 
     private CartridgeWriter writer(TapeBatch batch, BooleanSupplier stop) {
-        return new CartridgeWriter(store, libraries, host, stop, (label, archive) -> {
-            batch.confirmed(label, archive);
+        return new CartridgeWriter(store, libraries, host, stop, (label, tarFile) -> {
+            batch.confirmed(label, tarFile);
             confirmedArchives.incrementAndGet();
-            if (archive.place().fileNumber() == 1) {
-                log.info(store.location() + " has begun the cartridge " + label.barcode());
+            if (tarFile.place().fileNumber() == 1) {
+                log.info(store.location() + " has begun writing to the cartridge " + label.barcode());
             }
             recovered();
         });
@@ -383,7 +396,11 @@ public final class TapeCopies implements StoreWriter {
         failures = before + 1;
     }
 
-    /** For a caller that waits. @throws IOException if writing fails again and again */
+    /**
+     * Lets a caller that waits for the writer give up.
+     *
+     * @throws IOException if writing has failed repeatedly, or there is no cartridge to write on
+     */
     public void requireProgress() throws IOException {
         IOException why = failure;
         if (why != null && (why instanceof NoCartridgeException || failures > MAX_FAILURES)) {

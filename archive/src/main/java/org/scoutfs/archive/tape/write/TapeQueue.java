@@ -21,14 +21,17 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.host.WallTime;
 
 /**
- * The files between the archiver and the writer of a tape store. A file is in it until the archiver has collected what
- * became of it. All threads.
+ * The queue of files from the archiver to the writer of a tape store. A file stays in it until the archiver has
+ * collected its result. Thread-safe.
  */
 final class TapeQueue {
-    /** So many are a batch, however small they are. */
+    /** The number of waiting files that makes a batch due, however small they are. */
     private static final int BATCH_FILES = 100_000;
 
-    /** While it has the drive, the writer goes on for so much. Less would stop and start the tape. */
+    /**
+     * The number of waiting files for which a writer that already has the drive continues. Fewer would make the tape
+     * stop and start.
+     */
     private static final int MORE_FILES = 5000;
 
     private final HostClock clock;
@@ -36,7 +39,7 @@ final class TapeQueue {
     private final long batchBytes;
     private final long waitNanos;
 
-    /** The bytes of each file. */
+    /** The size in bytes of each file in the queue, by inode number. */
     @GuardedBy("this")
     private final Map<Long, Long> all = new HashMap<>();
 
@@ -69,7 +72,7 @@ final class TapeQueue {
         }
     }
 
-    /** Notes the present size of a file, if it still waits. */
+    /** Updates the size of a file, if it is still waiting. */
     synchronized void resize(long ino, long bytes) {
         if (waiting.containsKey(ino)) {
             long more = bytes - bytesOf(ino);
@@ -97,13 +100,17 @@ final class TapeQueue {
         if (!waiting.isEmpty() && !isDue(false)) {
             WallTime now = clock.wallTime();
             long nanos = now.nanos() + waiting.firstEntry().getValue().sinceNanos + waitNanos - clock.nanoTime();
-            // whole minutes: a status that changes is written
+            // Rounded up to whole minutes, because the status is rewritten whenever it changes.
             dueSeconds = Math.ceilDiv(now.seconds() + TimeUnit.NANOSECONDS.toSeconds(nanos), 60) * 60;
         }
         return new LibraryReport.Queues(all.size(), allBytes, dueSeconds, recalls);
     }
 
-    /** Whether a batch is to begin. */
+    /**
+     * Returns whether a batch should begin.
+     *
+     * @param now whether any waiting file is enough
+     */
     synchronized boolean isDue(boolean now) {
         return !waiting.isEmpty()
                 && (now
@@ -112,12 +119,12 @@ final class TapeQueue {
                         || clock.nanoTime() - waiting.firstEntry().getValue().sinceNanos >= waitNanos);
     }
 
-    /** Whether a writer that has begun is to go on. */
+    /** Returns whether a writer that is already at work should continue. */
     synchronized boolean hasMore(boolean now) {
         return isDue(now) || waitingBytes >= batchBytes / 8 + 1 || waiting.size() >= MORE_FILES;
     }
 
-    /** Whether a further writer would have a batch of its own. */
+    /** Returns whether enough files wait to give an additional writer a batch of its own. */
     synchronized boolean hasBatch() {
         return waitingBytes >= batchBytes || waiting.size() >= BATCH_FILES;
     }
@@ -126,13 +133,16 @@ final class TapeQueue {
         return !waiting.isEmpty();
     }
 
-    /** All that wait are due from now on. Returns the files in it. */
+    /** Makes all waiting files due. Returns the inode numbers of all files in the queue. */
     synchronized Set<Long> makeDue() {
         waiting.replaceAll((_, file) -> new Waiting(file.item, clock.nanoTime() - waitNanos));
         return new HashSet<>(all.keySet());
     }
 
-    /** The oldest ones: so many, or a few batches' worth. It leaves each of the other drives as much. */
+    /**
+     * Takes the oldest waiting files: at most {@code maxFiles}, and at most a few batches' worth of bytes. Leaves an
+     * equal share for each of the other drives.
+     */
     synchronized List<Item> take(int maxFiles, int drives) {
         long maxBytes = Math.clamp(waitingBytes / drives, batchBytes, 8 * batchBytes);
         List<Item> items = new ArrayList<>();
@@ -144,7 +154,7 @@ final class TapeQueue {
         return items;
     }
 
-    /** Files that were taken and not written are next, and due. */
+    /** Puts files that were taken but not written back at the front of the queue, and makes them due. */
     synchronized void putBack(List<Item> items) {
         for (Item item : items.reversed()) {
             waiting.putFirst(item.ino(), new Waiting(item, clock.nanoTime() - waitNanos));
@@ -160,7 +170,7 @@ final class TapeQueue {
         done.add(file);
     }
 
-    /** They leave the queue. */
+    /** Removes finished files from the queue, and returns their results. */
     synchronized List<Done> collect(int maxFiles) {
         List<Done> some = new ArrayList<>();
         while (!done.isEmpty() && some.size() < maxFiles) {

@@ -1,6 +1,6 @@
 /**
- * The writer of a tape store: files wait in a queue until a batch is due, and are confirmed when the drive has them on
- * tape. The catalog goes to tape, too.
+ * The writer of a tape store. Files wait in a queue until a batch is due, and count as archived when the drive has
+ * confirmed that they are on tape. This package also decides when the catalog is written to tape.
  */
 @NullMarked
 package org.scoutfs.archive.tape.write;

@@ -16,36 +16,26 @@ import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 
-/** The part of {@code archive status} that shows who waits for what. */
-final class RecallStatus {
+/**
+ * The part of {@code archive status} that shows who waits for what.
+ *
+ * @param waiting the number of blocks for which programs of this host wait
+ * @param waiters a line for each of the programs that have waited longest
+ * @param requests a line for each user with stage requests
+ */
+record RecallStatus(long waiting, List<String> waiters, List<String> requests) {
     private static final int PAGE = 1000;
     private static final int MAX_WAITERS = 10;
     private static final long MAX_COUNTED_FILES = 1_000_000;
 
-    private RecallStatus() {}
-
-    static void add(Volume volume, NamedValues values) throws FsException {
-        addWaiters(volume, values);
-        VolumeIndexes indexes = volume.indexes();
-        if (indexes == null) {
-            return;
-        }
-        int number = 0;
-        for (QueueLength user : QueueLength.count(indexes::index, MAX_COUNTED_FILES)) {
-            values.text(
-                    "request_" + ++number,
-                    user(user.uid()) + ", " + (user.more() ? "more than " : "") + Counted.of(user.files(), "file"));
-        }
-    }
-
-    private static void addWaiters(Volume volume, NamedValues values) throws FsException {
-        long places = 0;
+    static RecallStatus of(Volume volume) throws FsException {
+        long blocks = 0;
         List<WaitingProgram> programs = new ArrayList<>();
         List<Waiting> page = volume.waiting(0, 0, PAGE);
         for (;
                 !page.isEmpty();
                 page = volume.waiting(page.getLast().ino(), page.getLast().block(), PAGE)) {
-            places += page.size();
+            blocks += page.size();
             List<Long> inos = page.stream()
                     .map(Waiting::ino)
                     .distinct()
@@ -56,14 +46,36 @@ final class RecallStatus {
             programs.subList(Math.min(programs.size(), MAX_WAITERS), programs.size())
                     .clear();
         }
-        values.unsigned("waiting", places);
-        int number = 0;
-        for (WaitingProgram program : programs) {
-            values.text("waiter_" + ++number, who(program) + ShownText.of(volume.name(program.ino())));
+        List<String> waiters = programs.stream()
+                .map(program -> who(program) + ShownText.of(volume.name(program.ino())))
+                .toList();
+        return new RecallStatus(blocks, waiters, requests(volume));
+    }
+
+    void addTo(NamedValues values) {
+        values.unsigned("waiting", waiting);
+        for (int i = 0; i < waiters.size(); i++) {
+            values.text("waiter_" + (i + 1), waiters.get(i));
+        }
+        for (int i = 0; i < requests.size(); i++) {
+            values.text("request_" + (i + 1), requests.get(i));
         }
     }
 
-    /** Empty if the mount does not say: then the user is only the file's owner. */
+    private static List<String> requests(Volume volume) throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        if (indexes == null) {
+            return List.of();
+        }
+        return QueueLength.count(indexes::index, MAX_COUNTED_FILES).stream()
+                .map(user ->
+                        user(user.uid()) + ", " + (user.more() ? "more than " : "") + Counted.of(user.files(), "file"))
+                .toList();
+    }
+
+    /**
+     * Describes a program. Returns nothing if the mount does not know it, since the user is then only the file's owner.
+     */
     private static String who(WaitingProgram program) {
         if (program.tid() == 0 && program.nanos() == 0) {
             return "";

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
@@ -19,9 +20,11 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreSet;
@@ -32,28 +35,42 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.output.ListingCommand;
 import org.scoutfs.cli.output.NamedValues;
 import org.scoutfs.cli.output.Output;
+import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code scoutfs archive status}. */
 @Command(
         name = "status",
         description = {
-            "Show how far the archive is, who waits for which files, how full the data device is, and the last report"
-                    + " of each agent."
+            "Show what each store still lacks, how full the data device is, who waits for which files, and what is"
+                    + " wrong.",
+            "A terminal gets a summary. Pipes and files get lines of a name and a value, with the last report of each"
+                    + " agent."
         },
         footer = {
             "",
-            "behind: changed files that were not looked at yet, at most 1000. to_try_again: files that settle, are"
-                + " being copied, or have failed. Counts are since the start of the agent. waiter_N: the programs of"
-                + " this host that have waited longest. request_N: the users with stage requests. The bytes on disk"
-                + " only, archived and offline, the rates of the last minute and backlog_seconds are those of the"
-                + " whole volume. sent_ and received_bytes_per_second of an agent are its traffic with the store.",
+            "All files are archived when NOT ARCHIVED is 'nothing'. It is 'not known' while the agent has changed"
+                    + " files to check, and for a store that has a problem.",
+            "",
+            "Names in the lines for scripts:",
+            "  behind         changed files that the agent has not checked yet, at most 1000",
+            "  to_try_again   files that settle, are being copied, or have failed",
+            "  waiter_N       the programs of this host that have waited longest",
+            "  request_N      the users with stage requests",
+            "  *_bytes, archiving_* and staging_* rates, backlog_seconds",
+            "                 figures of the whole volume; rates are those of the last minute",
+            "  sent_* and received_* rates",
+            "                 the traffic of one agent with the store",
+            "An agent's counts begin when it starts.",
             "",
             "Example:",
-            "  scoutfs archive status -p /mnt/volume "
+            "  scoutfs archive status -p /mnt/volume"
         })
 public final class StatusCommand extends ListingCommand {
     private static final int LIMIT = 1000;
@@ -61,35 +78,125 @@ public final class StatusCommand extends ListingCommand {
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
+    @Option(names = "--summary", description = "Print the summary, also if the output is no terminal.")
+    private boolean summary;
+
+    @Option(names = "--lines", description = "Print the lines for scripts, also on a terminal.")
+    private boolean lines;
+
     @Override
     protected void list(Output out) throws FsException, IOException {
+        if (summary && (lines || isJson())) {
+            throw mistake("--summary does not go with --lines or --json");
+        }
+        boolean forPeople = summary || (!lines && !isJson() && ProgressOption.isTerminal(ProgressOption.STDOUT));
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, false)) {
             List<ArchiveStore> stores = opened.stores().all();
             ArchiveFigures figures = figures(opened.volume(), opened.stores());
-            for (ArchiveStore store : stores) {
-                if (store != stores.getFirst()) {
-                    out.decoration("\n");
+            if (forPeople) {
+                long now = host.clock().wallTime().seconds();
+                out.decoration(
+                        summary(opened.volume(), opened.stores(), figures, now).text(now));
+            } else {
+                for (ArchiveStore store : stores) {
+                    if (store != stores.getFirst()) {
+                        out.decoration("\n");
+                    }
+                    show(opened.volume(), store, opened.stores(), figures, out);
                 }
-                show(opened.volume(), store, opened.stores(), figures, out);
             }
             opened.stores().requireAll();
         }
     }
 
     private static ArchiveFigures figures(Volume volume, StoreSet stores) throws FsException {
+        DiskState disk = DiskState.of(volume);
         List<StoreFacts> own = new ArrayList<>();
         for (ArchiveStore store : stores.targets(volume)) {
             try {
                 own.add(new StoreFacts(
-                        store.location(), ArchiveProgress.of(store, stores.clock()), ArchiveBacklog.of(volume, store)));
+                        store.location(),
+                        ArchiveProgress.of(store, stores.clock()),
+                        ArchiveBacklog.of(volume, store),
+                        false,
+                        disk));
             } catch (FsException | IOException e) {
                 // The other lines are of most use when something fails.
                 own.add(new StoreFacts(store.location(), null, null));
             }
         }
-        stores.missing().forEach(store -> own.add(new StoreFacts(store.place(), null, null)));
-        return new ArchiveFigures(DiskState.of(volume), own);
+        stores.missing().forEach(store -> own.add(new StoreFacts(Storages.withoutOptions(store.place()), null, null)));
+        return new ArchiveFigures(disk, own);
+    }
+
+    private ArchiveSummary summary(Volume volume, StoreSet stores, ArchiveFigures figures, long nowSeconds)
+            throws FsException, IOException {
+        List<ArchiveSummary.Store> rows = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        for (ArchiveStore store : stores.all()) {
+            String host = ArchiveProgress.reportOfArchiver(store, nowSeconds).getOrDefault("host", "");
+            rows.add(row(stores.settings().store(store.id()), store.location(), figures, host));
+            remarks(volume, target.mountPath(), store)
+                    .values()
+                    .forEach(text -> notes.add(ShownText.of(store.location() + ": " + text)));
+        }
+        stores.missing()
+                .forEach(store -> rows.add(
+                        row(stores.settings().store(store.id()), Storages.withoutOptions(store.place()), figures, "")));
+        for (KnownStore known : stores.settings().stores()) {
+            if (!known.state().isUsable()
+                    && known.state() != KnownStore.State.RETIRED
+                    && stores.store(known.id()) == null) {
+                rows.add(new ArchiveSummary.Store(
+                        known.name(), known.state().word(), Storages.withoutOptions(known.place()), null, ""));
+            }
+        }
+        StrandedFiles stranded = StrandedFiles.read(volume, stores.settings());
+        if (stranded != null && stranded.count() > 0) {
+            notes.add(Counted.of(stranded.count(), "released file is", "released files are")
+                    + " only in stores that are no longer used; see 'scoutfs archive store list'");
+        } else if (stranded != null && stranded.next() != null) {
+            notes.add("the search for files that are only in stores that are no longer used is not complete");
+        }
+        return new ArchiveSummary(
+                rows,
+                figures,
+                volume.space().usedPercent(),
+                RecallStatus.of(volume),
+                notes,
+                Problem.of(List.of(), figures.stores(), nowSeconds));
+    }
+
+    private static ArchiveSummary.Store row(
+            @Nullable KnownStore known, String place, ArchiveFigures figures, String host) {
+        StoreFacts facts = figures.stores().stream()
+                .filter(store -> store.path().equals(place))
+                .findFirst()
+                .orElse(null);
+        return new ArchiveSummary.Store(
+                known == null ? "-" : known.name(),
+                known == null ? "-" : known.state().word(),
+                place,
+                facts,
+                host);
+    }
+
+    /** Returns why this volume cannot archive into a store as usual, by the names of the lines for scripts. */
+    private static Map<String, String> remarks(Volume volume, String mountPath, ArchiveStore store)
+            throws FsException, IOException {
+        if (Ownership.awaitsAdoption(volume, store)) {
+            return Map.of("lent", Ownership.adoptionText(store));
+        }
+        if (!Ownership.isOwner(volume, store)) {
+            return Map.of(
+                    "lent",
+                    FormerOwners.is(volume, store)
+                            ? FormerOwners.text(mountPath, store)
+                            : "this volume only stages from it");
+        }
+        String broken = History.whyBroken(volume, store);
+        return broken == null ? Map.of() : Map.of("history", broken + "; the next agent begins a new one");
     }
 
     private void show(Volume volume, ArchiveStore store, StoreSet stores, ArchiveFigures figures, Output out)
@@ -136,20 +243,8 @@ public final class StatusCommand extends ListingCommand {
                 .unsigned("behind", behind)
                 .unsigned("to_try_again", position.left())
                 .unsigned("data_used_percent", volume.space().usedPercent());
-        RecallStatus.add(volume, values);
-        if (Ownership.awaitsAdoption(volume, store)) {
-            values.text("lent", Ownership.adoptionText(store));
-        } else if (!Ownership.isOwner(volume, store)) {
-            values.text(
-                    "lent",
-                    FormerOwners.is(volume, store)
-                            ? FormerOwners.text(mountPath, store)
-                            : "this volume only stages from it");
-        }
-        String broken = Ownership.isOwner(volume, store) ? History.whyBroken(volume, store) : null;
-        if (broken != null) {
-            values.text("history", broken + "; the next agent begins a new one");
-        }
+        RecallStatus.of(volume).addTo(values);
+        remarks(volume, mountPath, store).forEach(values::text);
         SortedSet<Long> damaged = store.damage().inos();
         if (!damaged.isEmpty()) {
             values.unsigned("damaged_files", damaged.size());
@@ -165,7 +260,7 @@ public final class StatusCommand extends ListingCommand {
         return exposure.isEmpty() ? values : values.text("warning", ArchiveTrouble.exposed(exposure));
     }
 
-    /** What an agent wrote: lines of a name, a blank and a value. */
+    /** Parses the report of an agent: lines of a name, a blank and a value. */
     private static NamedValues agent(AgentStatuses.Status status, long nowSeconds) {
         NamedValues values = new NamedValues(NamedValues.Style.COLON).text("agent", status.agent());
         Map<String, String> reported = status.values();

@@ -56,6 +56,16 @@ public record StoreFacts(
                 };
     }
 
+    /** Whether the store is known to have all files of its volume. */
+    public boolean isComplete() {
+        return backlog != null
+                && backlog.files() == 0
+                && !backlog.more()
+                && progress != null
+                && Collections.disjoint(progress.troubles().keySet(), INCOMPLETE)
+                && TapeProblems.isWhole(progress);
+    }
+
     /** What it lacks, in words. */
     public String backlogText(long nowSeconds) {
         if (backlog == null) {
@@ -65,10 +75,9 @@ public record StoreFacts(
             if (backlog.more()) {
                 return "many changed files are still to be looked at";
             }
-            boolean sound = progress != null
-                    && Collections.disjoint(progress.troubles().keySet(), INCOMPLETE)
-                    && TapeProblems.isWhole(progress);
-            return sound ? "everything is archived" : "no changed file waits, but the archive is not known to be whole";
+            return isComplete()
+                    ? "everything is archived"
+                    : "no changed file waits, but the archive is not known to be whole";
         }
         String since = Amounts.longDuration(nowSeconds - backlog.oldestSeconds());
         return backlog.atLeast() + Counted.of(backlog.files(), "file") + " (" + Amounts.bytes(backlog.bytes())

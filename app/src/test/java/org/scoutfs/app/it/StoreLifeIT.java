@@ -157,6 +157,10 @@ class StoreLifeIT {
         succeed("run", "--once");
 
         assertThat(succeed("status")).containsSubsequence("name: old", "name: second");
+        assertThat(succeed("status", "--summary"))
+                .containsPattern("old +active +nothing +none")
+                .containsPattern("second +active +nothing +none")
+                .doesNotContain("position");
         assertThat(status()).contains(place("old"), place("second"));
         assertThat(succeed("verify", "--budget", "1G", "--agent-options")).contains(place("old"), place("second"));
         assertThat(succeed("ls", "--at", earlier, "/")).contains("deleted");
@@ -362,6 +366,8 @@ class StoreLifeIT {
         eventually(() -> {
             assertThat(succeed("store list")).contains("only_in_unused_stores: 1", name);
             assertThat(succeed("status")).contains(name);
+            assertThat(succeed("status", "--summary"))
+                    .contains("1 released file is only in stores that are no longer used");
         });
         assertThat(InProcess.run("archive", "state", file(name)).out()).contains("no longer uses");
     }

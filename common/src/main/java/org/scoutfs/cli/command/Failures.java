@@ -6,6 +6,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.EnumSet;
+import java.util.Set;
 import org.scoutfs.cli.value.BadValue;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.device.DeviceException;
@@ -21,7 +23,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * How commands fail: one line from the command, then {@code scoutfs: COMMAND failed: TEXT (ERRNO)}, exit code 1; a
- * mistake in the call exits with 64 (spec/interfaces/commands.md). A stack trace is shown only if SCOUTFS_DEBUG is set.
+ * mistake in the call exits with 64 (spec/interfaces/commands.md). The errno is left out where it would mislead. A
+ * stack trace is shown only if SCOUTFS_DEBUG is set.
  */
 public final class Failures {
     /** A command failed; also an unknown command. */
@@ -31,6 +34,20 @@ public final class Failures {
     public static final int USAGE = 64;
 
     private static final int COLUMNS = 79;
+
+    /** These commands refuse for many reasons that have no errno, and then throw the nearest one. */
+    private static final Set<String> WITH_OWN_REASONS = Set.of("archive", "tape");
+
+    /** These errnos are never thrown for another reason than their text gives. */
+    private static final Set<Errno> LITERAL = EnumSet.of(
+            Errno.EACCES,
+            Errno.ENOSPC,
+            Errno.EDQUOT,
+            Errno.EROFS,
+            Errno.ENOTDIR,
+            Errno.ENAMETOOLONG,
+            Errno.ENOTCONN,
+            Errno.ENODEV);
 
     private Failures() {}
 
@@ -96,11 +113,26 @@ public final class Failures {
         if (!advice.isEmpty()) {
             err.println(name(line) + ": " + advice);
         }
-        err.println("scoutfs: " + name(line) + " failed: " + text(errno));
+        err.println("scoutfs: " + name(line) + " failed" + (showsErrno(e, name(line)) ? ": " + text(errno) : ""));
         if (System.getenv("SCOUTFS_DEBUG") != null) {
             e.printStackTrace(err);
         }
         return line.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    /**
+     * Whether the last line of a failed command ends in the errno. It does if the errno is a cause, or the only one
+     * known.
+     */
+    private static boolean showsErrno(Exception e, String command) {
+        Errno errno = errno(e);
+        if (e instanceof FsException) {
+            return !WITH_OWN_REASONS.contains(command.split(" ", 2)[0])
+                    || LITERAL.contains(errno)
+                    || errno.text().equals(e.getMessage());
+        }
+        // Other exceptions get EIO for lack of a better errno.
+        return errno != Errno.EIO || e instanceof DeviceException || e.getMessage() == null;
     }
 
     /** Whether it may come from a name or value that is not what it looks like. */
@@ -111,11 +143,11 @@ public final class Failures {
         };
     }
 
-    /** One line for a failure: what it says, and behind that the errno's text unless it is in there already. */
+    /** Returns one line for a failure: its message, and the errno if that adds to the message. */
     public static String line(FsException e) {
         Errno errno = e.errno();
         String text = String.valueOf(e.getMessage());
-        String whole = text.contains(errno.text()) ? text : text + " [" + text(errno) + "]";
+        String whole = text.contains(errno.text()) || !LITERAL.contains(errno) ? text : text + " [" + text(errno) + "]";
         return isAboutNames(errno) ? PastedText.explained(whole) : whole;
     }
 

@@ -19,6 +19,11 @@ public abstract class ListingCommand extends CommandWithHelp implements Callable
     /** Gives all rows to {@code out} as they come: there may be more than fit into memory. */
     protected abstract void list(Output out) throws FsException, IOException;
 
+    /** Whether the user has asked for JSON. */
+    protected final boolean isJson() {
+        return json;
+    }
+
     /** Tells a person something beside the records. */
     protected final void remark(String text) {
         err().println(commandLine().getCommandName() + ": " + text);

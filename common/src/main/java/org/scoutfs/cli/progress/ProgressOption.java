@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The option {@code --progress} of commands that may last: without it they say how far they are on a terminal only. */
 public final class ProgressOption {
-    private static final int STDOUT = 1;
+    public static final int STDOUT = 1;
     public static final int STDERR = 2;
 
     @Option(

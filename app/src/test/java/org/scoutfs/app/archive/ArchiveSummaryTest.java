@@ -1,0 +1,80 @@
+package org.scoutfs.app.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.StoreFacts;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.status.ArchiveBacklog;
+import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskState;
+
+class ArchiveSummaryTest {
+    private static final long NOW = 1_800_000_000;
+    private static final DiskState DISK = new DiskState(7, 5L << 30, null, null, new TreeSet<>());
+    private static final RecallStatus NOBODY = new RecallStatus(0, List.of(), List.of());
+
+    private static StoreFacts facts(String place, Map<ArchiveTrouble, String> troubles, long files, boolean more) {
+        return new StoreFacts(
+                place,
+                new ArchiveProgress(7, ArchiveProgress.Agent.RUNNING, troubles),
+                new ArchiveBacklog(7, files, files << 20, files << 20, files == 0 ? 0 : NOW - 300, more),
+                false,
+                DISK);
+    }
+
+    private static String text(RecallStatus recalls, StoreFacts... stores) {
+        List<StoreFacts> all = List.of(stores);
+        List<ArchiveSummary.Store> rows = all.stream()
+                .map(store ->
+                        new ArchiveSummary.Store(store.path().substring(1), "active", store.path(), store, "host1"))
+                .toList();
+        return new ArchiveSummary(
+                        rows, new ArchiveFigures(DISK, all), 42, recalls, List.of(), Problem.of(List.of(), all, NOW))
+                .text(NOW);
+    }
+
+    @Test
+    void showsSizesAndTimesAsPeopleReadThem() {
+        assertThat(text(NOBODY, facts("/near", Map.of(), 0, false), facts("/far", Map.of(), 2048, false)))
+                .isEqualTo("""
+                    STORE  STATE   NOT ARCHIVED         AGENT     PLACE
+                    near   active  nothing              on host1  /near
+                    far    active  2048 files, 2.0 GiB  on host1  /far
+
+                    space     the data device is 42 % full
+                    contents  0 B on disk only, 5.0 GiB archived; what is offline is not counted
+                    rates     archiving 0 B/s, staging 0 B/s
+                    backlog   its oldest file was changed 5 minutes ago
+                    waiting   no program of this host waits for a file
+                    """);
+    }
+
+    @Test
+    void saysNothingIsMissingOnlyIfThatIsKnown() {
+        String text = text(
+                NOBODY,
+                facts("/unchecked", Map.of(), 0, true),
+                facts("/damaged", Map.of(ArchiveTrouble.DAMAGED, "/a\nb"), 0, false),
+                new StoreFacts("/down", null, null));
+        assertThat(text.lines().skip(1).limit(3)).allMatch(row -> row.contains("not known"));
+        assertThat(text).contains("/a\\x0ab", "/down: ");
+    }
+
+    @Test
+    void fitsOnAScreenHoweverManyWait() {
+        List<String> many = Collections.nCopies(100, "root, 5 files");
+        String text = text(
+                new RecallStatus(100, many, many),
+                facts("/near", Map.of(), 9, false),
+                facts("/far", Map.of(), 9, false));
+        assertThat(text.lines()).hasSizeLessThan(24).allMatch(line -> line.length() <= 80);
+        assertThat(text).contains("--lines");
+    }
+}

@@ -96,7 +96,7 @@ def movers() -> None:
 def embedded() -> None:
     results = Results(["ext4", "embedded"])
     phases = "create,stat,rename,unlink,write-4k,read-4k,unlink-4k"
-    results.read(run("bench/run.sh", "--nio", "--files", "4000", "--rounds", "15", "--phases", phases, EMBEDDED="1"))
+    results.read(run("bench/calls.sh", "--nio", "--files", "4000", "--rounds", "15", "--phases", phases, EMBEDDED="1"))
     results.report()
 
 

@@ -8,7 +8,7 @@
 # `scoutfs check` looks at a whole volume at rest, so it runs twice: after the first step and after the last. The volume is mounted anew after
 # each. A daemon's first step includes the warming up of its JVM, so the last step is also compared with the median.
 #
-#   BENCH_NICE       niceness of the daemon's session, as in run.sh
+#   BENCH_NICE       niceness of the daemon's session, as in calls.sh
 #
 # BENCH_DIR, LOOP_DIRECT_IO and SCOUTFS are explained in private.sh.
 set -euo pipefail

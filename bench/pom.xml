@@ -56,7 +56,7 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- For run.sh, which needs no Maven then. -->
+                        <!-- For calls.sh, which needs no Maven then. -->
                         <id>lib</id>
                         <phase>prepare-package</phase>
                         <goals>

@@ -1,4 +1,4 @@
-# Sourced by run.sh and peers.sh, which need root. They run in namespaces of their own for processes, mounts and the network, so that
+# Sourced by calls.sh and peers.sh, which need root. They run in namespaces of their own for processes, mounts and the network, so that
 #
 #   - whatever they start ends with them, also after Ctrl-C, a signal or a time limit: the kernel ends the daemons and drops the mounts
 #   - servers have no address but loopback ones, and nobody outside can reach them

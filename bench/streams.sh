@@ -14,7 +14,7 @@
 # idle is a FUSE server that does nothing, and relay one that hands each request to a device. zero-copy is that relay without the
 # kernel's copy, from Linux 7.3 on. See streams.c.
 #
-#   BENCH_NICE        niceness of the daemons' sessions, as in run.sh
+#   BENCH_NICE        niceness of the daemons' sessions, as in calls.sh
 #
 # BENCH_DIR and SCOUTFS are explained in private.sh.
 set -euo pipefail

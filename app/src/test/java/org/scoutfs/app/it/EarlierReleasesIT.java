@@ -9,13 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.Unmount;
@@ -23,27 +21,26 @@ import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.testing.Needs;
 
 /**
- * This build takes mounts over from earlier ones, and hands them back. Each is built from the history of the clone. The
- * list has the first commit of each format of the ledger, and the last release.
+ * This build takes mounts and stores over from earlier ones, and hands them back. Each is built from the history of the
+ * clone: the first commit of each format of the ledger, and the last release.
  */
-@ParameterizedClass
-@ValueSource(strings = "c4b7f929")
 @Tag("system")
 class EarlierReleasesIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String JAVA = "SCOUTFS_JAVA_HOME=" + System.getProperty("java.home");
     private static final int PORT = 23780;
 
-    @Parameter
-    private String commit;
+    /** The first release whose daemons hand over. It has no batch calls, cluster file locks or secure volumes. */
+    private static final String OLDEST = "c4b7f929";
+
+    private static final String LAST = "a76c0c22";
 
     @TempDir
     private Path dir;
 
     private String earlier;
 
-    @BeforeEach
-    void build() throws IOException, InterruptedException {
+    private void build(String commit) throws IOException, InterruptedException {
         Programs.require("python3", "flock", "truncate", "umount", "git", "mvn");
         List<String> look = List.of("git", "-C", ROOT.toString(), "cat-file", "-e", commit);
         Needs.that(Programs.run(60, look).exitCode() == 0, "the whole git history (git fetch --unshallow)");
@@ -59,8 +56,9 @@ class EarlierReleasesIT {
 
     /** The kernel of an exclusive mount has stopped sending OPEN. */
     @ParameterizedTest
-    @ValueSource(strings = {"", ",exclusive"})
-    void programsKeepWhatTheyHold(String moreOptions) throws Exception {
+    @CsvSource({OLDEST + ",''", OLDEST + ",',exclusive'", LAST + ",''", LAST + ",',exclusive'"})
+    void programsKeepWhatTheyHold(String commit, String moreOptions) throws Exception {
+        build(commit);
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             String place = volume.mountPoint().toString();
             String options = "quorum_slot_nr=0,metadev_path=" + volume.meta() + moreOptions;
@@ -80,8 +78,10 @@ class EarlierReleasesIT {
     }
 
     /** After an upgrade the agents are new, and the mounts are still old: they know none of the later batches. */
-    @Test
-    void aPresentAgentFollowsRulesThroughAnEarlierMount() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {OLDEST, LAST})
+    void aPresentAgentFollowsRulesThroughAnEarlierMount(String commit) throws Exception {
+        build(commit);
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             Path top = volume.mountPoint();
             String options = "quorum_slot_nr=0,metadev_path=" + volume.meta();
@@ -125,6 +125,7 @@ class EarlierReleasesIT {
     /** Agents of both releases take turns on a store of the earlier one, which refuses a new store. */
     @Test
     void anEarlierAgentGoesOnWithItsStoreAndRefusesANewOne() throws Exception {
+        build(OLDEST);
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             volume.mount("");
             String script = """
@@ -161,8 +162,64 @@ class EarlierReleasesIT {
         }
     }
 
+    /** The steps of docs/upgrades.md, on a site with two stores, and the way back. */
+    @Test
+    void aSiteOfTheLastReleaseIsUpgradedWhileMountedAndGoesBack() throws Exception {
+        build(LAST);
+        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+            mountEarlier("quorum_slot_nr=0,", volume.mountPoint());
+            String script = """
+                earlier=$1; cd "$2"; shift 2; present=("$@")
+                export SCOUTFS_MOUNT_PATH=$PWD/mnt
+                old() { "$earlier" "$@"; }
+                new() { "${present[@]}" "$@"; }
+                stores=(--store "$PWD/one" --store "$PWD/two")
+                old archive init --store "$PWD/one"
+                old archive init --store "$PWD/two" --packed
+                seq 500000 > mnt/large
+                echo small > mnt/small
+                echo deleted > mnt/deleted
+                sha256sum mnt/large mnt/small > sums
+                old archive run --once --release-after 0 "${stores[@]}"
+                then=$(date +%s)
+                until (($(date +%s) > then)); do sleep 0.1; done
+                rm mnt/deleted
+
+                new restart mnt
+                new archive run --once "${stores[@]}"
+                new archive store list
+                new archive verify --all
+                new archive stage --all
+                sha256sum -c sums
+                mkdir mnt/back
+                new archive restore -p mnt --at "@$then" --path /deleted --into mnt/back
+                grep -x deleted mnt/back/deleted
+                seq 400000 > mnt/newer
+                sha256sum mnt/newer >> sums
+                new archive run --once --release-after 0
+
+                old restart mnt
+                old archive stage --all "${stores[@]}"
+                sha256sum -c sums
+                """;
+            List<String> command = with(
+                    List.of("env", JAVA, "bash", "-ec", script, "-", earlier, dir.toString()),
+                    CommandJvm.command().toArray(String[]::new));
+            try {
+                assertThat(Programs.succeed(600, command))
+                        .containsPattern("one +active")
+                        .containsPattern("two +active")
+                        .contains("mnt/newer: OK")
+                        .doesNotContain("new history");
+            } finally {
+                Unmount.unmount(volume.mountPoint(), new Unmount.How(true, true), 60);
+            }
+        }
+    }
+
     @Test
     void anEarlierReleaseRefusesASecureVolumeAndChangesNothing() throws Exception {
+        build(OLDEST);
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             String meta = volume.meta().toString();
             String data = volume.data().toString();
@@ -204,6 +261,7 @@ class EarlierReleasesIT {
 
     @Test
     void fileLocksHoldAmongPresentMountsAndTheEarlierOneIsNamed() throws Exception {
+        build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
         try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 2, "file_locks=cluster");
                 LockHolders programs = new LockHolders()) {
@@ -223,6 +281,7 @@ class EarlierReleasesIT {
 
     @Test
     void fileLocksAreLocalUnderAnEarlierLeaderAndBarTheWayBack() throws Exception {
+        build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
         try (TestVolume volume = TestVolume.create(dir, PORT);
                 LockHolders programs = new LockHolders()) {
@@ -289,6 +348,7 @@ class EarlierReleasesIT {
     /** An earlier mount lacks the batch calls, as the kernel module does. */
     @Test
     void quotasSkipNoLinkThatAnEarlierMountCannotCount() throws Exception {
+        build(OLDEST);
         try (TestVolume volume = TestVolume.create(dir, PORT)) {
             String top = volume.mountPoint().toString();
             mountEarlier("quorum_slot_nr=0,", volume.mountPoint());
@@ -308,8 +368,10 @@ class EarlierReleasesIT {
     }
 
     /** Three mounts are upgraded one after the other, and go back. */
-    @Test
-    void releasesWorkInOneCluster() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {OLDEST, LAST})
+    void releasesWorkInOneCluster(String commit) throws Exception {
+        build(commit);
         String script = ROOT.resolve("conformance/restarts").toString();
         String port = "--port=" + (PORT + 1);
 
